@@ -19,8 +19,13 @@ import (
 	"signalbox.internal/app"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/signinapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 const password = "correct horse battery"
@@ -57,21 +62,21 @@ func TestAddByLinkSignInAndOut(t *testing.T) {
 		t.Errorf("status = %+v", got.Status)
 	}
 	st := r.do("GET", base+"/v1/status", nil)
-	if ok[client.Status](r, st).Nodes.Up != 1 || st.header.Get("X-Correlation-Id") == "" {
+	if ok[statusapi.Status](r, st).Nodes.Up != 1 || st.header.Get("X-Correlation-Id") == "" {
 		t.Errorf("status through the app: %d %s", st.status, st.body)
 	}
-	tokens, err := n.API.Tokens(t.Context())
+	tokens, err := n.API.List(t.Context(), accessapi.ListTokens, wire.None{})
 	if err != nil || adasTokens(tokens) != 1 {
 		t.Fatalf("the node has tokens %+v, %v", tokens, err)
 	}
 	again := ok[api.Cluster](r, r.do("POST", base+"/sign-in", api.SignIn{Account: "ada", Password: password}))
-	if tokens, _ = n.API.Tokens(t.Context()); again.SignedInAs != "ada" || adasTokens(tokens) != 1 {
+	if tokens, _ = n.API.List(t.Context(), accessapi.ListTokens, wire.None{}); again.SignedInAs != "ada" || adasTokens(tokens) != 1 {
 		t.Errorf("after a second sign-in there are tokens %+v", tokens)
 	}
 	if out := ok[api.SignedOut](r, r.do("POST", base+"/sign-out", nil)); !out.Revoked {
 		t.Errorf("sign-out = %+v", out)
 	}
-	if tokens, _ = n.API.Tokens(t.Context()); adasTokens(tokens) != 0 || r.cluster(c.ID).SignedInAs != "" {
+	if tokens, _ = n.API.List(t.Context(), accessapi.ListTokens, wire.None{}); adasTokens(tokens) != 0 || r.cluster(c.ID).SignedInAs != "" {
 		t.Errorf("after the sign-out there are tokens %+v", tokens)
 	}
 	r.refused(r.do("GET", base+"/v1/status", nil), http.StatusUnauthorized, api.CodeSignedOut)
@@ -80,12 +85,12 @@ func TestAddByLinkSignInAndOut(t *testing.T) {
 	if out := ok[api.SignedOut](r, r.do("POST", base+"/sign-out", nil)); out.Revoked {
 		t.Error("a token that was made elsewhere was revoked")
 	}
-	if _, err := n.API.Me(t.Context()); err != nil {
+	if _, err := n.API.Call(t.Context(), signinapi.GetMe, wire.None{}); err != nil {
 		t.Errorf("the administrator's token: %v", err)
 	}
 }
 
-func adasTokens(tokens []client.Token) (n int) {
+func adasTokens(tokens []accessapi.Token) (n int) {
 	for _, k := range tokens {
 		if k.Account == "ada" {
 			n++
@@ -97,7 +102,7 @@ func adasTokens(tokens []client.Token) (n int) {
 func TestClaim(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
-	code, err := n.API.NewClaimCode(t.Context())
+	code, err := n.API.Call(t.Context(), signinapi.NewClaimCode, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,12 +113,12 @@ func TestClaim(t *testing.T) {
 	}
 	c := r.add(n.Link, nil)
 	base := "/api/clusters/" + c.ID
-	r.refused(r.do("POST", base+"/claim", client.Claim{Code: "AAAA-AAAA-AAAA", Password: password}), http.StatusForbidden, "forbidden")
-	got := ok[api.Cluster](r, r.do("POST", base+"/claim", client.Claim{Code: code.Code, Name: "grace", Password: password}))
+	r.refused(r.do("POST", base+"/claim", signinapi.Claim{Code: "AAAA-AAAA-AAAA", Password: password}), http.StatusForbidden, "forbidden")
+	got := ok[api.Cluster](r, r.do("POST", base+"/claim", signinapi.Claim{Code: code.Code, Name: "grace", Password: password}))
 	if got.SignedInAs != "grace" {
 		t.Errorf("signed in as %q", got.SignedInAs)
 	}
-	if me := ok[client.Me](r, r.do("GET", base+"/v1/me", nil)); me.Account != "grace" {
+	if me := ok[signinapi.Me](r, r.do("GET", base+"/v1/me", nil)); me.Account != "grace" {
 		t.Errorf("me = %+v", me)
 	}
 }
@@ -133,7 +138,7 @@ func TestWrongFingerprint(t *testing.T) {
 	}
 	c := ok[api.Cluster](r, r.do("POST", "/api/clusters", parsed.Cluster))
 	r.refused(r.do("POST", "/api/clusters/"+c.ID+"/sign-in", api.SignIn{Account: "ada", Password: password}), http.StatusBadGateway, api.CodeWrongAuthority)
-	if tokens, _ := n.API.Tokens(t.Context()); adasTokens(tokens) != 0 {
+	if tokens, _ := n.API.List(t.Context(), accessapi.ListTokens, wire.None{}); adasTokens(tokens) != 0 {
 		t.Error("the wrong cluster heard a password")
 	}
 	if got := r.until(c.ID, down); !strings.Contains(got.Why, "another cluster") {
@@ -158,7 +163,7 @@ func TestFailover(t *testing.T) {
 	}
 	// An answer of the first address that was on its way still counts; a POST is not sent twice.
 	r.until(c.ID, func(c api.Cluster) bool { return up(c) && c.URL == n.Control })
-	post := r.do("POST", "/api/clusters/"+c.ID+"/v1/plan", client.PlanRequest{Documents: []client.Document{}})
+	post := r.do("POST", "/api/clusters/"+c.ID+"/v1/plan", projectapi.PlanRequest{Documents: []projectapi.Document{}})
 	if post.status != http.StatusOK {
 		t.Errorf("a plan after the first address died: %d %s", post.status, post.body)
 	}
@@ -306,8 +311,8 @@ func TestBlackHoles(t *testing.T) {
 	slowest := time.Duration(0)
 	for range 50 {
 		begin := time.Now()
-		ok[client.Status](r, r.do("GET", "/api/clusters/"+c.ID+"/v1/status", nil))
-		ok[client.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil))
+		ok[statusapi.Status](r, r.do("GET", "/api/clusters/"+c.ID+"/v1/status", nil))
+		ok[adminapi.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil))
 		slowest = max(slowest, time.Since(begin))
 	}
 	testkit.Within(t, "the slowest of 50 calls with nine unresponsive clusters", slowest, time.Second)
@@ -342,7 +347,7 @@ func TestRestart(t *testing.T) {
 
 			begin := time.Now()
 			r = start(t, r.dir, keys)
-			all := ok[client.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil))
+			all := ok[adminapi.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil))
 			took := time.Since(begin)
 			if len(all.Items) != 1 {
 				t.Fatalf("the list is %+v", all)
@@ -395,7 +400,7 @@ func TestTokenNowhere(t *testing.T) {
 		answers = append(answers, r.do("GET", path, nil))
 	}
 	for _, path := range []string{"/session", "/claim", "/join"} {
-		got := r.do("POST", "/api/clusters/"+c.ID+"/v1"+path, client.SignIn{Account: "a", Token: true})
+		got := r.do("POST", "/api/clusters/"+c.ID+"/v1"+path, signinapi.SignIn{Account: "a", Token: true})
 		r.refused(got, http.StatusForbidden, api.CodeNotHere)
 		answers = append(answers, got)
 	}
@@ -442,7 +447,7 @@ func TestOfflineListIsQuick(t *testing.T) {
 		hold.hold = make(chan struct{}) // the keyring asks for its password
 		begin := time.Now()
 		r := start(t, dir, hold)
-		got := ok[client.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil))
+		got := ok[adminapi.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil))
 		took := time.Since(begin)
 		close(hold.hold)
 		r.stop()

@@ -3,7 +3,7 @@ package app
 import (
 	"errors"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/api/failure"
 )
@@ -17,7 +17,7 @@ func causeOf(err error) *base.Cause {
 		}
 		return base.NewCause(base.CauseOtherCluster)
 	}
-	if p, ok := errors.AsType[*client.Problem](err); ok && p.Code == "" {
+	if p, ok := errors.AsType[*api.Problem](err); ok && p.Code == "" {
 		return base.NewCause(base.CauseNotControlPort)
 	}
 	cause := failure.Classify(err)

@@ -16,8 +16,11 @@ import (
 	"signalbox.internal/build/ownnet"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // Clusters that announce themselves are found, each once, with all that a person compares;
@@ -34,9 +37,9 @@ func TestDiscover(t *testing.T) {
 	two := nodetest.Start(t, nodetest.Options{Settings: loud, DiscoveryPort: port})
 	r := startWith(t, "", nil, func(c *app.Config) { c.DiscoveryPort = port })
 	saved := r.add(two.Link, nil)
-	var found client.List[app.FoundCluster]
+	var found adminapi.List[app.FoundCluster]
 	nodetest.Eventually(t, func() error {
-		if found = ok[client.List[app.FoundCluster]](r, r.do("POST", "/api/discover", nil)); len(found.Items) < 2 {
+		if found = ok[adminapi.List[app.FoundCluster]](r, r.do("POST", "/api/discover", nil)); len(found.Items) < 2 {
 			return fmt.Errorf("found %+v", found.Items)
 		}
 		return nil
@@ -87,7 +90,7 @@ func TestExportImportRoundTrip(t *testing.T) {
 	second := start(t, "", nil)
 	in := app.ImportClusters{Text: all.body, DryRun: true}
 	plan := ok[app.Imported](second, second.do("POST", "/api/clusters/import", in))
-	if kindsOf(plan) != "new new" || len(ok[client.List[api.Cluster]](second, second.do("GET", "/api/clusters", nil)).Items) != 0 {
+	if kindsOf(plan) != "new new" || len(ok[adminapi.List[api.Cluster]](second, second.do("GET", "/api/clusters", nil)).Items) != 0 {
 		t.Fatalf("a dry run gives %+v, or changed something", plan)
 	}
 	in.DryRun = false
@@ -163,17 +166,17 @@ func TestRemoveAndRestore(t *testing.T) {
 	if got := ok[app.Removed](r, r.do("DELETE", base, nil)); time.Until(got.Until) < time.Minute {
 		t.Errorf("it can come back until %v", got.Until)
 	}
-	r.refused(r.do("GET", base, nil), http.StatusNotFound, client.CodeNotFound)
+	r.refused(r.do("GET", base, nil), http.StatusNotFound, adminapi.CodeNotFound)
 	back := ok[api.Cluster](r, r.do("POST", base+"/restore", nil))
 	if back.SignedInAs != "ada" || back.Status == nil || back.ID != c.ID {
 		t.Errorf("it came back as %+v", back)
 	}
-	ok[client.Status](r, r.do("GET", base+"/v1/status", nil))
-	r.refused(r.do("POST", base+"/restore", nil), http.StatusNotFound, client.CodeNotFound)
+	ok[statusapi.Status](r, r.do("GET", base+"/v1/status", nil))
+	r.refused(r.do("POST", base+"/restore", nil), http.StatusNotFound, adminapi.CodeNotFound)
 
 	ok[app.Removed](r, r.do("DELETE", base, nil))
 	r.stop()
-	if tokens, err := n.API.Tokens(t.Context()); err != nil || adasTokens(tokens) != 0 {
+	if tokens, err := n.API.List(t.Context(), accessapi.ListTokens, wire.None{}); err != nil || adasTokens(tokens) != 0 {
 		t.Errorf("after the end of the app there are tokens %+v, %v", tokens, err)
 	}
 	if files, _ := os.ReadDir(filepath.Join(r.dir, "state")); len(files) != 0 {
@@ -233,7 +236,7 @@ func TestAddresses(t *testing.T) {
 	if good.State != api.StateUp || !good.InUse || good.Why != "" {
 		t.Errorf("the good one is %+v", good)
 	}
-	looked := ok[client.List[app.Shown]](r, r.do("POST", "/api/clusters/"+c.ID+"/look", nil)).Items
+	looked := ok[adminapi.List[app.Shown]](r, r.do("POST", "/api/clusters/"+c.ID+"/look", nil)).Items
 	if len(looked) != 3 || looked[0].Reachable || looked[1].Matches || looked[1].Fingerprint != theirs || !looked[2].Matches {
 		t.Errorf("looked = %+v", looked)
 	}
@@ -255,7 +258,7 @@ func TestVaultLocks(t *testing.T) {
 	c := r.add(n.Link, nil)
 	base := "/api/clusters/" + c.ID
 	ok[api.Cluster](r, r.do("POST", base+"/sign-in", api.SignIn{Token: n.Token}))
-	r.refused(r.do("POST", "/api/vault/lock", nil), http.StatusConflict, client.CodeConflict)
+	r.refused(r.do("POST", "/api/vault/lock", nil), http.StatusConflict, adminapi.CodeConflict)
 	ok[api.Vault](r, r.do("PUT", "/api/vault", api.SetVault{Kind: api.VaultPassphrase, Passphrase: password}))
 	s := ok[app.Settings](r, r.do("GET", "/api/settings", nil))
 	if s.IdleLockMinutes != 30 {
@@ -266,7 +269,7 @@ func TestVaultLocks(t *testing.T) {
 	r.do("POST", "/api/active", nil)
 	clock.add(20 * time.Minute)
 	r.app.LockIfIdle()
-	ok[client.Status](r, r.do("GET", base+"/v1/status", nil))
+	ok[statusapi.Status](r, r.do("GET", base+"/v1/status", nil))
 	clock.add(11 * time.Minute)
 	r.app.LockIfIdle()
 	r.refused(r.do("GET", base+"/v1/status", nil), http.StatusLocked, api.CodeVaultLocked)
@@ -275,7 +278,7 @@ func TestVaultLocks(t *testing.T) {
 	}
 	r.refused(r.do("POST", "/api/vault/unlock", api.UnlockVault{Passphrase: "wrong passphrase"}), http.StatusForbidden, "forbidden")
 	ok[api.Vault](r, r.do("POST", "/api/vault/unlock", api.UnlockVault{Passphrase: password}))
-	ok[client.Status](r, r.do("GET", base+"/v1/status", nil))
+	ok[statusapi.Status](r, r.do("GET", base+"/v1/status", nil))
 
 	const next = "another correct horse"
 	r.refused(r.do("PUT", "/api/vault", api.SetVault{Kind: api.VaultPassphrase, Current: "wrong passphrase", Passphrase: next}), http.StatusUnprocessableEntity, "invalid")
@@ -286,7 +289,7 @@ func TestVaultLocks(t *testing.T) {
 	}
 	r.refused(r.do("POST", "/api/vault/unlock", api.UnlockVault{Passphrase: password}), http.StatusForbidden, "forbidden")
 	ok[api.Vault](r, r.do("POST", "/api/vault/unlock", api.UnlockVault{Passphrase: next}))
-	ok[client.Status](r, r.do("GET", base+"/v1/status", nil))
+	ok[statusapi.Status](r, r.do("GET", base+"/v1/status", nil))
 	ok[app.Settings](r, r.do("PUT", "/api/settings", app.Settings{IdleLockMinutes: 0}))
 	clock.add(48 * time.Hour)
 	r.app.LockIfIdle()
@@ -346,7 +349,7 @@ func TestNineteenBlackHoles(t *testing.T) {
 	slowest := time.Duration(0)
 	for range 200 {
 		begin := time.Now()
-		ok[client.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil))
+		ok[adminapi.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil))
 		slowest = max(slowest, time.Since(begin))
 	}
 	testkit.Within(t, "the slowest of 200 lists with nineteen unresponsive clusters", slowest, 500*time.Millisecond)

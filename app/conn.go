@@ -19,7 +19,10 @@ import (
 	"signalbox.internal/app/vault"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // maxCalls is how many calls to one cluster may be under way; maxQueue is how long a
@@ -91,14 +94,14 @@ type conn struct {
 // remembered is what stays on disk of a cluster: what it last said, and who is signed
 // in. It has no secret.
 type remembered struct {
-	Version int            `json:"version"`
-	Seen    *time.Time     `json:"seen,omitempty"`
-	At      time.Time      `json:"at,omitzero"`
-	Status  *client.Status `json:"status,omitempty"`
-	Nodes   []client.Node  `json:"nodes,omitempty"`
-	Account string         `json:"account,omitempty"`
-	Role    string         `json:"role,omitempty"`
-	Expires *time.Time     `json:"expires,omitempty"`
+	Version int               `json:"version"`
+	Seen    *time.Time        `json:"seen,omitempty"`
+	At      time.Time         `json:"at,omitzero"`
+	Status  *statusapi.Status `json:"status,omitempty"`
+	Nodes   []nodeapi.Node    `json:"nodes,omitempty"`
+	Account string            `json:"account,omitempty"`
+	Role    string            `json:"role,omitempty"`
+	Expires *time.Time        `json:"expires,omitempty"`
 	// DownSince is when the current outage was first seen, so that a restart of the app does not shorten it.
 	DownSince time.Time `json:"down_since,omitzero"`
 	// Grant accompanies the renewal of a sign-in through an identity provider. The cluster has encrypted it, and it
@@ -197,7 +200,7 @@ func (c *conn) show() api.Cluster {
 	if c.mem.Status != nil {
 		nodes := c.mem.Nodes
 		if nodes == nil {
-			nodes = []client.Node{}
+			nodes = []nodeapi.Node{}
 		}
 		age := math.Round(now.Sub(c.mem.At).Seconds()*10) / 10
 		out.Status = &api.Known{At: c.mem.At, AgeSeconds: max(0, age), Status: *c.mem.Status, Nodes: nodes}
@@ -289,7 +292,7 @@ func (c *conn) enter(ctx context.Context) error {
 	case c.slots <- struct{}{}:
 		return nil
 	case <-t.C:
-		p := problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "too many concurrent requests to this cluster (limit %d)", maxCalls)
+		p := problem.Refuse(http.StatusServiceUnavailable, adminapi.CodeUnavailable, "too many concurrent requests to this cluster (limit %d)", maxCalls)
 		p.RetryAfter = time.Second
 		return p
 	case <-ctx.Done():

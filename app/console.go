@@ -18,7 +18,7 @@ import (
 
 	"signalbox.internal/app/problem"
 	"signalbox.internal/frontend/page"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // startLife is how long a start link is good for.
@@ -112,13 +112,13 @@ func (c *Console) guard() http.Handler {
 		start := r.URL.Query().Get("start")
 		switch {
 		case !c.ownHost(r.Host):
-			problem.Write(w, problem.Refuse(http.StatusMisdirectedRequest, client.CodeForbidden, "the Host header does not match the console's address"))
+			problem.Write(w, problem.Refuse(http.StatusMisdirectedRequest, api.CodeForbidden, "the Host header does not match the console's address"))
 		case start != "" && r.URL.Path == "/" && r.Method == http.MethodGet:
 			c.start(w, start)
 		case !page.Own(r, "http://"+r.Host):
-			problem.Write(w, problem.Refuse(http.StatusForbidden, client.CodeForbidden, "cross-site requests to the console are not allowed"))
+			problem.Write(w, problem.Refuse(http.StatusForbidden, api.CodeForbidden, "cross-site requests to the console are not allowed"))
 		case !c.known(r):
-			problem.Write(w, problem.Refuse(http.StatusUnauthorized, client.CodeUnauthorized, "this browser is not authorized, or the console was restarted: open the link that the console printed"))
+			problem.Write(w, problem.Refuse(http.StatusUnauthorized, api.CodeUnauthorized, "this browser is not authorized, or the console was restarted: open the link that the console printed"))
 		default:
 			pages.ServeHTTP(w, r)
 		}
@@ -145,7 +145,7 @@ func (c *Console) start(w http.ResponseWriter, token string) {
 	}
 	c.mu.Unlock()
 	if !good {
-		problem.Write(w, problem.Refuse(http.StatusUnauthorized, client.CodeUnauthorized, "the link has expired or was already used: restart the console"))
+		problem.Write(w, problem.Refuse(http.StatusUnauthorized, api.CodeUnauthorized, "the link has expired or was already used: restart the console"))
 		return
 	}
 	http.SetCookie(w, &http.Cookie{ //nolint:gosec // plain HTTP on the loopback interface has no Secure cookies

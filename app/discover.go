@@ -9,7 +9,7 @@ import (
 
 	"signalbox.internal/app/problem"
 	"signalbox.internal/cluster/discovery"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // listenFor is how long announcements are awaited: nodes answer within a second.
@@ -34,9 +34,9 @@ func (a *App) discover(r *http.Request) (any, error) {
 	found, err := a.ask(r.Context())
 	if err != nil {
 		a.log.Warn("cannot discover clusters on the local network", "error", err)
-		return nil, problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "cannot listen for cluster announcements: %v", err)
+		return nil, problem.Refuse(http.StatusServiceUnavailable, api.CodeUnavailable, "cannot listen for cluster announcements: %v", err)
 	}
-	return client.List[FoundCluster]{Items: a.foundClusters(found)}, nil
+	return api.List[FoundCluster]{Items: a.foundClusters(found)}, nil
 }
 
 func (a *App) ask(ctx context.Context) ([]discovery.Beacon, error) {
@@ -107,5 +107,5 @@ func (a *App) look(r *http.Request, c *conn) (any, error) {
 		found[i].Matches = found[i].Reachable && found[i].Fingerprint == saved.Fingerprint
 	}
 	c.poke()
-	return client.List[Shown]{Items: found}, nil
+	return api.List[Shown]{Items: found}, nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/keyapi"
 )
 
 // The budget of one cluster's connections. A peer that has become silent, even in the
@@ -112,7 +113,7 @@ func (f *failover) tryAddresses(r *http.Request, body *onceBody) (*http.Response
 		if err == nil {
 			f.last.Store(int64(i))
 			f.notes.tried(i, nil)
-			f.pins.heed(resp.Header.Get(client.AuthorityHeader))
+			f.pins.heed(resp.Header.Get(keyapi.AuthorityHeader))
 			return resp, nil
 		}
 		maybeDone := sent.Load() && r.Method != http.MethodGet && r.Method != http.MethodHead

@@ -20,8 +20,14 @@ import (
 	"signalbox.internal/app"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/signinapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func TestReadOnlyAndProtected(t *testing.T) {
@@ -64,13 +70,13 @@ func TestReadOnlyAndProtected(t *testing.T) {
 		r.refused(r.do("DELETE", del, nil, "If-Match", tag, "X-Confirm", header), http.StatusPreconditionRequired, api.CodeConfirm)
 	}
 	r.refused(r.do("POST", at(safe, "/unknown/of/a/newer/cluster"), "{}"), http.StatusPreconditionRequired, api.CodeConfirm)
-	r.refused(r.do("DELETE", del, nil, "If-Match", `"99"`, "X-Confirm", "Z%C3%BCrich%201"), http.StatusConflict, client.CodeConflict)
+	r.refused(r.do("DELETE", del, nil, "If-Match", `"99"`, "X-Confirm", "Z%C3%BCrich%201"), http.StatusConflict, adminapi.CodeConflict)
 	if got := r.do("DELETE", del, nil, "If-Match", tag, "X-Confirm", "Z%C3%BCrich%201"); got.status != http.StatusOK {
 		t.Errorf("a confirmed delete: %d %s", got.status, got.body)
 	}
-	r.refused(r.do("GET", at(open, "/definitions/security/%2e%2e/x"), nil), http.StatusBadRequest, client.CodeBadRequest)
-	r.refused(r.do("GET", "/api/clusters/nobody/v1/status", nil), http.StatusNotFound, client.CodeNotFound)
-	if rev, err := n.API.History(t.Context(), client.HistoryQuery{Limit: 1}); err != nil || rev.Items[0].Source != "desktop" {
+	r.refused(r.do("GET", at(open, "/definitions/security/%2e%2e/x"), nil), http.StatusBadRequest, adminapi.CodeBadRequest)
+	r.refused(r.do("GET", "/api/clusters/nobody/v1/status", nil), http.StatusNotFound, adminapi.CodeNotFound)
+	if rev, err := n.API.Call(t.Context(), revisionapi.History, revisionapi.HistoryInput{Limit: 1}); err != nil || rev.Items[0].Source != "desktop" {
 		t.Errorf("the change log's source is %+v, %v", rev, err)
 	}
 }
@@ -83,13 +89,13 @@ func TestRevokedElsewhere(t *testing.T) {
 	r := start(t, "", nil)
 	c := r.add(n.Link, nil)
 	ok[api.Cluster](r, r.do("POST", "/api/clusters/"+c.ID+"/sign-in", api.SignIn{Account: "ada", Password: password}))
-	tokens, err := n.API.Tokens(t.Context())
+	tokens, err := n.API.List(t.Context(), accessapi.ListTokens, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, k := range tokens {
 		if k.Account == "ada" {
-			if err := n.API.DeleteToken(t.Context(), k.ID); err != nil {
+			if err := n.API.Do(t.Context(), accessapi.DeleteToken, wire.ID{ID: k.ID}); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -110,12 +116,12 @@ func TestEvents(t *testing.T) {
 	c := r.add(n.Link, nil)
 	ok[api.Cluster](r, r.do("POST", "/api/clusters/"+c.ID+"/sign-in", api.SignIn{Token: n.Token}))
 	r.until(c.ID, func(c api.Cluster) bool { return c.Status != nil })
-	far := ok[client.Events](r, r.do("GET", "/api/clusters/"+c.ID+"/v1/events", nil))
+	far := ok[statusapi.Events](r, r.do("GET", "/api/clusters/"+c.ID+"/v1/events", nil))
 	near := ok[api.Changes](r, r.do("GET", "/api/events", nil))
 	got := make(chan reply, 1)
 	go func() { got <- r.do("GET", "/api/clusters/"+c.ID+"/v1/events?after="+far.Cursor, nil) }()
 	n.Apply("kind: security\nname: s1\nspec:\n  type: basic\n  username: u\n  password: secret-pw\n")
-	if e := ok[client.Events](r, <-got); len(e.Events) == 0 {
+	if e := ok[statusapi.Events](r, <-got); len(e.Events) == 0 {
 		t.Errorf("the cluster's events are %+v", e)
 	}
 	nodetest.Eventually(t, func() error {
@@ -137,7 +143,7 @@ func TestEvents(t *testing.T) {
 	if e := ok[api.Changes](r, <-done); len(e.Changes) == 0 {
 		t.Errorf("after a removal: %+v", e)
 	}
-	if all := ok[client.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil)); len(all.Items) != 0 {
+	if all := ok[adminapi.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil)); len(all.Items) != 0 {
 		t.Errorf("the list is %+v", all)
 	}
 }
@@ -175,11 +181,11 @@ func TestVault(t *testing.T) {
 	}
 	r.refused(r.do("POST", "/api/vault/unlock", api.UnlockVault{Passphrase: "wrong passphrase"}), http.StatusForbidden, "forbidden")
 	ok[api.Vault](r, r.do("POST", "/api/vault/unlock", api.UnlockVault{Passphrase: password}))
-	ok[client.Status](r, r.do("GET", base+"/v1/status", nil))
+	ok[statusapi.Status](r, r.do("GET", base+"/v1/status", nil))
 	if v := ok[api.Vault](r, r.do("PUT", "/api/vault", api.SetVault{Kind: api.VaultFile, Current: password})); v.Kind != api.VaultFile {
 		t.Errorf("vault = %+v", v)
 	}
-	ok[client.Status](r, r.do("GET", base+"/v1/status", nil))
+	ok[statusapi.Status](r, r.do("GET", base+"/v1/status", nil))
 	r.nowhere(n.Token, password)
 	if v := ok[api.Vault](r, r.do("DELETE", "/api/vault", nil)); v.Kind != api.VaultKeyring {
 		t.Errorf("after a reset: %+v", v)
@@ -307,7 +313,7 @@ func TestProxyStrips(t *testing.T) {
 	ok[api.Cluster](r, r.do("POST", "/api/clusters/"+c.ID+"/sign-in", api.SignIn{Token: n.Token}))
 	got := r.do("GET", "/api/clusters/"+c.ID+"/v1/me", nil,
 		"Cookie", "__Host-signalbox=x", "Authorization", "Bearer wrong", "Origin", "https://evil.example", "X-Forwarded-For", "1.2.3.4")
-	if ok[client.Me](r, got).Role != "admin" {
+	if ok[signinapi.Me](r, got).Role != "admin" {
 		t.Errorf("me = %s", got.body)
 	}
 	for _, name := range []string{"Set-Cookie", "Strict-Transport-Security", "Location"} {
@@ -319,8 +325,8 @@ func TestProxyStrips(t *testing.T) {
 		t.Errorf("headers = %v", got.header)
 	}
 	big := bytes.Repeat([]byte("x"), 66<<20)
-	r.refused(r.do("POST", "/api/clusters/"+c.ID+"/v1/apply", string(big)), http.StatusRequestEntityTooLarge, client.CodeTooLarge)
-	r.refused(r.do("POST", "/api/clusters/parse", `"`+string(big[:5<<20])+`"`), http.StatusRequestEntityTooLarge, client.CodeTooLarge)
+	r.refused(r.do("POST", "/api/clusters/"+c.ID+"/v1/apply", string(big)), http.StatusRequestEntityTooLarge, adminapi.CodeTooLarge)
+	r.refused(r.do("POST", "/api/clusters/parse", `"`+string(big[:5<<20])+`"`), http.StatusRequestEntityTooLarge, adminapi.CodeTooLarge)
 }
 
 // A backup streams, with its trailers, through a real socket.
@@ -333,7 +339,7 @@ func TestStreams(t *testing.T) {
 	ok[api.Cluster](r, r.do("POST", "/api/clusters/"+c.ID+"/sign-in", api.SignIn{Token: n.Token}))
 	srv := httptest.NewServer(r.h)
 	t.Cleanup(srv.Close)
-	body, err := json.Marshal(client.BackupRequest{Passphrase: password})
+	body, err := json.Marshal(backupapi.BackupRequest{Passphrase: password})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -343,7 +349,7 @@ func TestStreams(t *testing.T) {
 	}
 	defer res.Body.Close()
 	size, err := io.Copy(io.Discard, bufio.NewReader(res.Body))
-	if err != nil || size == 0 || res.Trailer.Get(client.BackupDone) == "" {
+	if err != nil || size == 0 || res.Trailer.Get(backupapi.BackupDone) == "" {
 		t.Errorf("the backup has %d bytes, trailers %v, %v", size, res.Trailer, err)
 	}
 }

@@ -10,7 +10,8 @@ import (
 
 	"signalbox.internal/app/problem"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 // apiPolicy is the content security policy of what is not a page.
@@ -87,10 +88,10 @@ func (a *App) handler() http.Handler {
 		a.shell.routes(r)
 	}
 	r.NotFound(func(w http.ResponseWriter, _ *http.Request) {
-		problem.Write(w, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "path not found"))
+		problem.Write(w, problem.Refuse(http.StatusNotFound, adminapi.CodeNotFound, "path not found"))
 	})
 	r.MethodNotAllowed(func(w http.ResponseWriter, _ *http.Request) {
-		problem.Write(w, problem.Refuse(http.StatusMethodNotAllowed, client.CodeMethod, "method not allowed for this path"))
+		problem.Write(w, problem.Refuse(http.StatusMethodNotAllowed, adminapi.CodeMethod, "method not allowed for this path"))
 	})
 	return r
 }
@@ -107,7 +108,7 @@ func (a *App) contain(next http.Handler) http.Handler {
 				panic(v) // an answer broke off half-way; net/http tells the browser
 			}
 			a.reports.panicked("request", v)
-			problem.Write(w, problem.Refuse(http.StatusInternalServerError, client.CodeInternal, "internal error; see the app's log for details"))
+			problem.Write(w, problem.Refuse(http.StatusInternalServerError, adminapi.CodeInternal, "internal error; see the app's log for details"))
 		}()
 		h := w.Header()
 		h.Set("Content-Security-Policy", apiPolicy)
@@ -123,7 +124,7 @@ func (a *App) handle(do answer) http.HandlerFunc {
 		v, err := do(r)
 		if err != nil {
 			p := problemOf(err)
-			if p.Code == client.CodeInternal {
+			if p.Code == adminapi.CodeInternal {
 				a.log.Error("request failed", "method", r.Method, "path", r.URL.Path, "error", err)
 			}
 			problem.Write(w, p)
@@ -192,7 +193,7 @@ func (a *App) getEvents(r *http.Request) (any, error) {
 
 func (a *App) getClusters(*http.Request) (any, error) {
 	a.looked.mark()
-	return client.List[api.Cluster]{Items: a.clusters()}, nil
+	return adminapi.List[api.Cluster]{Items: a.clusters()}, nil
 }
 
 func (a *App) postCluster(r *http.Request) (any, error) {
@@ -266,7 +267,7 @@ func (a *App) signOut(r *http.Request, c *conn) (any, error) {
 }
 
 func (a *App) claim(r *http.Request, c *conn) (any, error) {
-	in, err := problem.Decode[client.Claim](r)
+	in, err := problem.Decode[signinapi.Claim](r)
 	if err != nil {
 		return nil, err
 	}

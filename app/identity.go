@@ -8,6 +8,9 @@ import (
 	"signalbox.internal/app/problem"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 // browserSignIn is a sign-in with OpenID Connect that waits for the user's browser. It outlives the request that
@@ -16,7 +19,7 @@ type browserSignIn struct {
 	cancel context.CancelFunc
 	url    chan string   // receives where the user signs in
 	done   chan struct{} // closed after report and err are set
-	report *client.SignInReport
+	report *signinapi.SignInReport
 	err    error
 }
 
@@ -51,7 +54,7 @@ func (a *App) signInOIDC(r *http.Request, c *conn) (any, error) {
 }
 
 func errNoSignIn() error {
-	return problem.Refuse(http.StatusConflict, client.CodeConflict, "the sign-in was canceled; start it again")
+	return problem.Refuse(http.StatusConflict, adminapi.CodeConflict, "the sign-in was canceled; start it again")
 }
 
 func (a *App) cancelOIDC(_ *http.Request, c *conn) (any, error) {
@@ -128,7 +131,7 @@ func (c *conn) signInWithBrowser(ctx context.Context, identity string, urls chan
 }
 
 // testSignIn runs a test sign-in with the current credential, which it does not change.
-func (c *conn) testSignIn(ctx context.Context, identity string, urls chan<- string) (*client.SignInReport, error) {
+func (c *conn) testSignIn(ctx context.Context, identity string, urls chan<- string) (*signinapi.SignInReport, error) {
 	cl, err := c.signedInClient(ctx)
 	if err != nil {
 		return nil, err
@@ -170,7 +173,7 @@ func (c *conn) signedInClient(ctx context.Context) (*client.Client, error) {
 // signInToDirectory signs in with the password of an LDAP provider's user.
 func (c *conn) signInToDirectory(ctx context.Context, cl *client.Client, in api.SignIn) error {
 	renewal := newRenewalSecret()
-	me, err := cl.SignIn(ctx, client.SignIn{Identity: in.Identity, Account: in.Account, Password: in.Password, Token: true, Renewal: renewal})
+	me, err := cl.Call(ctx, signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Identity: in.Identity, Account: in.Account, Password: in.Password, Token: true, Renewal: renewal}))
 	if err != nil {
 		return err
 	}

@@ -10,8 +10,9 @@ import (
 	"signalbox.internal/app"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 func TestSignInWithOIDC(t *testing.T) {
@@ -31,9 +32,9 @@ func TestSignInWithOIDC(t *testing.T) {
 
 	start()
 	r.do("DELETE", path+"/sign-in/oidc", nil)
-	r.refused(wait(), http.StatusConflict, client.CodeConflict)
+	r.refused(wait(), http.StatusConflict, adminapi.CodeConflict)
 	provider.Browser("bob").Complete(start())
-	r.refused(wait(), http.StatusUnauthorized, client.CodeUnauthorized)
+	r.refused(wait(), http.StatusUnauthorized, adminapi.CodeUnauthorized)
 	if page := provider.Browser("ann").Complete(strings.Replace(start(), "state=", "state=other", 1)); !strings.Contains(page, "does not belong") {
 		t.Errorf("a redirect with another state got the page %q", page)
 	}
@@ -49,14 +50,14 @@ func TestSignInWithOIDC(t *testing.T) {
 
 	provider.FailUserInfo() // after the provider has replaced the refresh token
 	at.add(31 * time.Minute)
-	ok[client.Me](r, r.do("GET", path+"/v1/me", nil))
+	ok[signinapi.Me](r, r.do("GET", path+"/v1/me", nil))
 
 	for range 2 { // the second renewal needs the grant of the first
 		before := renewableTokens(t, n)
 		r.stop()
 		at.add(31 * time.Minute)
 		r = startWith(t, r.dir, keys, func(cfg *app.Config) { cfg.Now = at.now })
-		ok[client.Me](r, r.do("GET", path+"/v1/me", nil))
+		ok[signinapi.Me](r, r.do("GET", path+"/v1/me", nil))
 		if after := renewableTokens(t, n); len(after) != 1 || !after[0].Created.After(before[0].Created) {
 			t.Fatalf("the tokens changed from %v to %v, want one new token", before, after)
 		}
@@ -90,7 +91,7 @@ member: uid=ann,ou=people,dc=example,dc=com
 	ok[api.Cluster](r, r.do("POST", path+"/sign-in", api.SignIn{Identity: "corp", Account: "ann", Password: "ann-s3cret"}))
 	before := renewableTokens(t, n)
 	at.add(7 * time.Hour)
-	if me := ok[client.Me](r, r.do("GET", path+"/v1/me", nil)); me.Account != "corp:ann" || !renewableTokens(t, n)[0].Created.After(before[0].Created) {
+	if me := ok[signinapi.Me](r, r.do("GET", path+"/v1/me", nil)); me.Account != "corp:ann" || !renewableTokens(t, n)[0].Created.After(before[0].Created) {
 		t.Errorf("signed in as %s with the token %s, want corp:ann with a renewed one", me.Account, me.Token)
 	}
 	r.nowhere("ann-s3cret")

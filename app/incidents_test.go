@@ -5,13 +5,13 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/alertapi"
 )
 
 // alertList parses IDs with the suffixes ~ (muted) and ! (acknowledged); ? marks an incomplete list.
-func alertList(text string) (list client.Alerts) {
+func alertList(text string) (list alertapi.Alerts) {
 	for word := range strings.FieldsSeq(text) {
-		alert := client.Alert{ID: word[:1]}
+		alert := alertapi.Alert{ID: word[:1]}
 		switch word[len(word)-1] {
 		case '?':
 			list.Warning = "the ODB is unavailable"

@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/app/internal/localnode"
 	"signalbox.internal/app/problem"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 )
 
 // localDir is the folder of the local cluster in the app's directory.
@@ -81,7 +81,7 @@ func (a *App) stopLocal(context.Context, *http.Request) error {
 
 func (a *App) restartLocal(ctx context.Context, _ *http.Request) error {
 	if !a.local.Status().Exists {
-		return problem.Refuse(http.StatusNotFound, client.CodeNotFound, "there is no local cluster to restart; start one first")
+		return problem.Refuse(http.StatusNotFound, adminapi.CodeNotFound, "there is no local cluster to restart; start one first")
 	}
 	a.local.Stop()
 	return a.openLocal(ctx, false)
@@ -90,11 +90,11 @@ func (a *App) restartLocal(ctx context.Context, _ *http.Request) error {
 // openLocal starts the node if necessary, saves its cluster and signs in.
 func (a *App) openLocal(ctx context.Context, demo bool) error {
 	if a.cfg.NodeBinary == "" {
-		return problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "cannot start the local cluster: the signalbox binary is not installed with the app; reinstall the app")
+		return problem.Refuse(http.StatusServiceUnavailable, adminapi.CodeUnavailable, "cannot start the local cluster: the signalbox binary is not installed with the app; reinstall the app")
 	}
 	ready, err := a.local.Start(ctx, demo)
 	if err != nil {
-		return problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "cannot start the local cluster: %v", err)
+		return problem.Refuse(http.StatusServiceUnavailable, adminapi.CodeUnavailable, "cannot start the local cluster: %v", err)
 	}
 	c, err := a.saveLocal(ctx, ready)
 	if err != nil {
@@ -105,7 +105,7 @@ func (a *App) openLocal(ctx context.Context, demo bool) error {
 		return nil
 	}
 	err = c.signIn(ctx, api.SignIn{Token: ready.Token})
-	if p, ok := errors.AsType[*client.Problem](err); ok && p.Status == http.StatusUnauthorized {
+	if p, ok := errors.AsType[*adminapi.Problem](err); ok && p.Status == http.StatusUnauthorized {
 		return nil // the user revoked the token and signs in with a password
 	}
 	return err
@@ -150,7 +150,7 @@ func (a *App) resetLocal(ctx context.Context, r *http.Request) error {
 		}
 	}
 	if err := a.local.Reset(); err != nil {
-		return problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "cannot delete the local cluster: %v; close any program that uses its files and try again", err)
+		return problem.Refuse(http.StatusServiceUnavailable, adminapi.CodeUnavailable, "cannot delete the local cluster: %v; close any program that uses its files and try again", err)
 	}
 	if notListed != nil {
 		return nil //nolint:nilerr // the user has already removed the entry

@@ -17,7 +17,7 @@ import (
 	"signalbox.internal/app"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -67,7 +67,7 @@ func (r *rig) wantProcesses(l app.LocalCluster, want int) []int {
 
 func (r *rig) hasChannels(l app.LocalCluster) bool {
 	r.t.Helper()
-	return len(ok[client.List[any]](r, r.do("GET", "/api/clusters/"+l.Cluster+"/v1/definitions/channel", nil)).Items) > 0
+	return len(ok[adminapi.List[any]](r, r.do("GET", "/api/clusters/"+l.Cluster+"/v1/definitions/channel", nil)).Items) > 0
 }
 
 func TestLocalCluster(t *testing.T) {
@@ -124,7 +124,7 @@ func resetLocal(t *testing.T, r *rig, saved api.Cluster) {
 	if got := ok[app.LocalCluster](r, r.local("reset", nil, "X-Confirm", saved.Name)); got.Exists {
 		t.Fatalf("after the reset: %+v", got)
 	}
-	r.refused(r.do("GET", "/api/clusters/"+saved.ID, nil), 404, client.CodeNotFound)
+	r.refused(r.do("GET", "/api/clusters/"+saved.ID, nil), 404, adminapi.CodeNotFound)
 	empty := ok[app.LocalCluster](r, r.local("start", app.StartLocal{}))
 	if empty.Demo || r.hasChannels(empty) {
 		t.Fatalf("started %+v, want an empty cluster", empty)
@@ -149,7 +149,7 @@ func TestLocalClusterCannotStart(t *testing.T) {
 	}
 	for binary, want := range map[string]string{"": "reinstall the app", failing: "disk is full"} {
 		r := startWithNode(t, "", binary)
-		r.refused(r.local("restart", nil), 404, client.CodeNotFound)
+		r.refused(r.local("restart", nil), 404, adminapi.CodeNotFound)
 		if got := r.local("start", app.StartLocal{}); got.status != 503 || !strings.Contains(got.body, want) {
 			t.Errorf("start = %d %s, want 503 with %q", got.status, got.body, want)
 		}

@@ -6,8 +6,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/keyapi"
 )
 
 // A cluster that replaces its authority stays up and signed in; one that was closed
@@ -24,7 +25,7 @@ func TestAuthorityIsReplaced(t *testing.T) {
 	closed.stop()
 	before := open.cluster(id).Fingerprint
 	ok[api.Cluster](open, open.do("POST", "/api/clusters/"+id+"/sign-in", api.SignIn{Account: "ada", Password: password}))
-	replacing, err := n.API.ReplaceKeys(t.Context(), client.ReplaceKeys{KeepTokens: true})
+	replacing, err := n.API.Call(t.Context(), keyapi.ReplaceKeysOp, wire.WithBody(keyapi.ReplaceKeys{KeepTokens: true}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +37,7 @@ func TestAuthorityIsReplaced(t *testing.T) {
 		t.Errorf("it is %+v", now)
 	}
 	nodetest.Eventually(t, func() error {
-		now, err := nodetest.NewClient(t, n.Control, n.CA, n.Token).KeyReplacement(t.Context())
+		now, err := nodetest.NewClient(t, n.Control, n.CA, n.Token).Call(t.Context(), keyapi.GetKeyReplacement, wire.None{})
 		if err == nil && !now.Over() {
 			err = errors.New("it is at " + now.Step)
 		}

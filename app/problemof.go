@@ -10,14 +10,15 @@ import (
 	"signalbox.internal/app/vault"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 )
 
 // problemOf makes a problem of any error; one that is not meant for the user becomes
 // the hint to look into the log.
-func problemOf(err error) *client.Problem {
+func problemOf(err error) *adminapi.Problem {
 	var foreign *foreignAuthorityError
 	var kept *vault.Error
-	switch p, ok := errors.AsType[*client.Problem](err); {
+	switch p, ok := errors.AsType[*adminapi.Problem](err); {
 	case ok:
 		return p
 	case errors.As(err, &foreign):
@@ -27,16 +28,16 @@ func problemOf(err error) *client.Problem {
 	case errors.Is(err, client.ErrUnreachable):
 		return diagnosed(problem.Refuse(http.StatusBadGateway, api.CodeUnreachable, "%s", reason(err)), err)
 	case errors.Is(err, context.DeadlineExceeded):
-		return problem.Refuse(http.StatusGatewayTimeout, client.CodeTimeout, "timed out waiting for the cluster to respond")
+		return problem.Refuse(http.StatusGatewayTimeout, adminapi.CodeTimeout, "timed out waiting for the cluster to respond")
 	case errors.Is(err, context.Canceled):
-		return problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "the request was cancelled")
+		return problem.Refuse(http.StatusServiceUnavailable, adminapi.CodeUnavailable, "the request was cancelled")
 	}
-	return problem.Refuse(http.StatusInternalServerError, client.CodeInternal, "internal error; see the app's log for details")
+	return problem.Refuse(http.StatusInternalServerError, adminapi.CodeInternal, "internal error; see the app's log for details")
 }
 
 // diagnosed adds the cause of err to p. A change that may have been applied gets none, because a page
 // would show only the cause.
-func diagnosed(p *client.Problem, err error) *client.Problem {
+func diagnosed(p *adminapi.Problem, err error) *adminapi.Problem {
 	if unreachable, ok := errors.AsType[*client.Unreachable](err); !ok || !unreachable.Sent {
 		p.Diagnosis = causeOf(err)
 	}
@@ -45,7 +46,7 @@ func diagnosed(p *client.Problem, err error) *client.Problem {
 
 // problemText returns what is wrong with an input in one line.
 func problemText(err error) error {
-	p, ok := errors.AsType[*client.Problem](err)
+	p, ok := errors.AsType[*adminapi.Problem](err)
 	if !ok || len(p.Errors) == 0 {
 		return err
 	}

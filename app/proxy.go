@@ -17,7 +17,8 @@ import (
 	"signalbox.internal/app/vault"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/frontend/page"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 )
 
 // The limits of a call that is passed on. A window does not tell when its page has
@@ -57,7 +58,7 @@ func (c *conn) pass(w http.ResponseWriter, r *http.Request, path string) error {
 	case streams(path), path == "/odb/check", path == "/odb/repair": // the last two read every replica
 		limit = longTime
 	case path == "/upgrade/cluster/binaries":
-		limit, size = longTime, client.MaxBinary+1 // the node reports the limit
+		limit, size = longTime, base.MaxBinary+1 // the node reports the limit
 	case path == "/backup/inspect":
 		limit, size = longTime, maxBackup
 	}
@@ -79,7 +80,7 @@ func (c *conn) mayPass(r *http.Request, path string) error {
 	}
 	for part := range strings.SplitSeq(path, "/") {
 		if clear, err := url.PathUnescape(part); err != nil || clear == "." || clear == ".." {
-			return problem.Refuse(http.StatusBadRequest, client.CodeBadRequest, "not an admin API path")
+			return problem.Refuse(http.StatusBadRequest, adminapi.CodeBadRequest, "not an admin API path")
 		}
 	}
 	c.mu.Lock()
@@ -114,10 +115,10 @@ func peek(r *http.Request) ([]byte, error) {
 	}
 	text, err := io.ReadAll(io.LimitReader(r.Body, problem.MaxBody+1))
 	if err != nil {
-		return nil, problem.Refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body is truncated")
+		return nil, problem.Refuse(http.StatusBadRequest, adminapi.CodeBadRequest, "the request body is truncated")
 	}
 	if len(text) > problem.MaxBody {
-		return nil, problem.Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the request body exceeds %d MiB", problem.MaxBody>>20)
+		return nil, problem.Refuse(http.StatusRequestEntityTooLarge, adminapi.CodeTooLarge, "the request body exceeds %d MiB", problem.MaxBody>>20)
 	}
 	r.Body = io.NopCloser(bytes.NewReader(text))
 	return text, nil
@@ -187,7 +188,7 @@ func streams(path string) bool {
 // address makes the URL of a route from its escaped path.
 func address(base *url.URL, path, query string) *url.URL {
 	u := &url.URL{Scheme: base.Scheme, Host: base.Host, RawQuery: query}
-	u.RawPath = client.Prefix + path
+	u.RawPath = adminapi.Prefix + path
 	u.Path, _ = url.PathUnescape(u.RawPath) // mayPass has checked it
 	return u
 }
@@ -214,7 +215,7 @@ func (c *conn) check(resp *http.Response, token string) error {
 			return err
 		}
 		resp.Body = io.NopCloser(bytes.NewReader(text))
-		var p client.Problem
+		var p adminapi.Problem
 		if json.Unmarshal(text, &p) == nil {
 			c.refused(context.WithoutCancel(resp.Request.Context()), token, p.Detail)
 		}
@@ -225,9 +226,9 @@ func (c *conn) check(resp *http.Response, token string) error {
 var errRedirect = errors.New("the cluster responded with a redirect")
 
 // passProblem says why a request could not be passed on.
-func (c *conn) passProblem(r *http.Request, err error) *client.Problem {
+func (c *conn) passProblem(r *http.Request, err error) *adminapi.Problem {
 	if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return problem.Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the request body exceeds %d MiB", maxUpload>>20)
+		return problem.Refuse(http.StatusRequestEntityTooLarge, adminapi.CodeTooLarge, "the request body exceeds %d MiB", maxUpload>>20)
 	}
 	if errors.Is(err, errRedirect) {
 		return problem.Refuse(http.StatusBadGateway, api.CodeUnreachable, "the server responded with a redirect, so it is not a node; the redirect was not followed")

@@ -9,8 +9,8 @@ import (
 	"signalbox.internal/app"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 func TestClusterBehindRelay(t *testing.T) {
@@ -31,5 +31,5 @@ func TestClusterBehindRelay(t *testing.T) {
 	if got := r.until(c.ID, func(c api.Cluster) bool { return c.Status != nil }); got.URL != address {
 		t.Errorf("the app uses %s, want %s", got.URL, address)
 	}
-	ok[client.Me](r, r.do("GET", base+"/v1/me", nil))
+	ok[signinapi.Me](r, r.do("GET", base+"/v1/me", nil))
 }

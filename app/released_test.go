@@ -20,7 +20,7 @@ import (
 	"signalbox.internal/app"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -80,7 +80,7 @@ func TestReleasedFolder(t *testing.T) {
 // checkReleasedCredentials expects a sign-in at the cluster Keep, after unlocking unless there is a key file.
 func (r *rig) checkReleasedCredentials() {
 	r.t.Helper()
-	list := ok[client.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil)).Items
+	list := ok[adminapi.List[api.Cluster]](r, r.do("GET", "/api/clusters", nil)).Items
 	if len(list) == 0 || list[0].Name != "Keep" || list[0].Status == nil {
 		r.t.Fatalf("the clusters are %+v", list)
 	}
@@ -123,7 +123,7 @@ func (r *rig) checkReleasedFile(path string, content any) {
 		got, want = get("rollouts/"+id+"/export"), content
 	case folder == "rollouts/":
 		want = field(content, "rollout")
-		for _, rollout := range ok[client.List[any]](r, r.do("GET", "/api/rollouts", nil)).Items {
+		for _, rollout := range ok[adminapi.List[any]](r, r.do("GET", "/api/rollouts", nil)).Items {
 			if field(rollout, "id") == id {
 				got = rollout
 			}

@@ -15,7 +15,7 @@ import (
 
 	"signalbox.internal/app/problem"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/odb/hostfs"
 )
 
@@ -80,7 +80,7 @@ func (a *App) takeRemoved(id string) *removedCluster {
 func (a *App) restore(r *http.Request) (any, error) {
 	g := a.takeRemoved(chi.URLParam(r, "id"))
 	if g == nil {
-		return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "the cluster can no longer be restored: it was removed too long ago or before the app restarted; add it again")
+		return nil, problem.Refuse(http.StatusNotFound, adminapi.CodeNotFound, "the cluster can no longer be restored: it was removed too long ago or before the app restarted; add it again")
 	}
 	c, err := a.newConn(g.entry)
 	if err == nil {

@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 const (
@@ -24,7 +26,7 @@ func newRenewalSecret() string { return rand.Text() + rand.Text() }
 
 // hasStatus reports whether err is a cluster's response with the given HTTP status.
 func hasStatus(err error, status int) bool {
-	p, ok := errors.AsType[*client.Problem](err)
+	p, ok := errors.AsType[*adminapi.Problem](err)
 	return ok && p.Status == status
 }
 
@@ -95,8 +97,8 @@ func (c *conn) exchangeSecret(ctx context.Context) error {
 	c.mu.Lock()
 	account, grant := c.mem.Account, c.mem.Grant
 	c.mu.Unlock()
-	me, err := cl.RenewSignIn(ctx, client.RenewSignIn{Account: account, Renewal: cred.Renewal, Next: cred.Next, Grant: grant})
-	if p, ok := errors.AsType[*client.Problem](err); ok && p.Grant != "" { // the provider has replaced the refresh token
+	me, err := cl.Call(ctx, signinapi.RenewSignInOp, wire.WithBody(signinapi.RenewSignIn{Account: account, Renewal: cred.Renewal, Next: cred.Next, Grant: grant}))
+	if p, ok := errors.AsType[*adminapi.Problem](err); ok && p.Grant != "" { // the provider has replaced the refresh token
 		c.mu.Lock()
 		c.mem.Grant = p.Grant
 		c.remember()

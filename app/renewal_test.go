@@ -13,8 +13,10 @@ import (
 	"signalbox.internal/app"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 // interruptedRing fails to store the result of a renewal, as if the app had exited before the response arrived.
@@ -30,9 +32,9 @@ func (r *interruptedRing) Set(name, secret string) error {
 	return r.ring.Set(name, secret)
 }
 
-func renewableTokens(t *testing.T, n *nodetest.Node) (found []client.Token) {
+func renewableTokens(t *testing.T, n *nodetest.Node) (found []accessapi.Token) {
 	t.Helper()
-	tokens, err := n.API.Tokens(t.Context())
+	tokens, err := n.API.List(t.Context(), accessapi.ListTokens, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,9 +105,9 @@ func TestSignInIsRenewed(t *testing.T) {
 		}
 	}
 	r.nowhere(stored.Token, stored.Renewal)
-	r.refused(r.do("POST", path+"/v1/session/renew", client.RenewSignIn{}), http.StatusForbidden, api.CodeNotHere)
+	r.refused(r.do("POST", path+"/v1/session/renew", signinapi.RenewSignIn{}), http.StatusForbidden, api.CodeNotHere)
 
-	if _, err := n.API.UpdateAccount(t.Context(), "ada", client.UpdateAccount{Role: "admin", Password: new(password)}); err != nil {
+	if _, err := n.API.Call(t.Context(), accessapi.UpdateAccountOp, wire.WithNameAndBody("ada", accessapi.UpdateAccount{Role: "admin", Password: new(password)})); err != nil {
 		t.Fatal(err)
 	}
 	at.add(7 * time.Hour)
@@ -115,7 +117,7 @@ func TestSignInIsRenewed(t *testing.T) {
 	}
 
 	signIn()
-	if err := n.API.DeleteToken(t.Context(), renewableTokens(t, n)[0].ID); err != nil {
+	if err := n.API.Do(t.Context(), accessapi.DeleteToken, wire.ID{ID: renewableTokens(t, n)[0].ID}); err != nil {
 		t.Fatal(err)
 	}
 	r.until(id, func(c api.Cluster) bool {
@@ -138,7 +140,7 @@ func (r *ring) snapshot() (values []string) {
 func TestTokenIsReplacedBeforeItIsRevoked(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
-	code, err := n.API.NewClaimCode(t.Context())
+	code, err := n.API.Call(t.Context(), signinapi.NewClaimCode, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -153,9 +155,9 @@ func TestTokenIsReplacedBeforeItIsRevoked(t *testing.T) {
 		}
 		return response, err
 	}))
-	ok[api.Cluster](r, r.do("POST", path+"/claim", client.Claim{Code: code.Code, Name: "grace", Password: password}))
-	ok[client.Me](r, afterRevocation)
-	ok[client.Me](r, r.do("GET", path+"/v1/me", nil))
+	ok[api.Cluster](r, r.do("POST", path+"/claim", signinapi.Claim{Code: code.Code, Name: "grace", Password: password}))
+	ok[signinapi.Me](r, afterRevocation)
+	ok[signinapi.Me](r, r.do("GET", path+"/v1/me", nil))
 }
 
 // observedRing calls a function once, before it stores the next credential.
@@ -187,5 +189,5 @@ func TestRejectionOfTheOldTokenKeepsANewSignIn(t *testing.T) {
 	}))
 	ok[api.Cluster](r, r.do("POST", path+"/sign-in", api.SignIn{Account: "ada", Password: password}))
 	stale.Wait()
-	ok[client.Me](r, r.do("GET", path+"/v1/me", nil))
+	ok[signinapi.Me](r, r.do("GET", path+"/v1/me", nil))
 }

@@ -22,8 +22,10 @@ import (
 	"signalbox.internal/app/vault"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
 )
 
 // ring is a keyring in memory.
@@ -195,7 +197,7 @@ func ok[T any](r *rig, got reply) T {
 // refused checks that an answer is a problem with a code.
 func (r *rig) refused(got reply, status int, code string) {
 	r.t.Helper()
-	var p client.Problem
+	var p adminapi.Problem
 	if err := json.Unmarshal([]byte(got.body), &p); err != nil || got.status != status || p.Code != code {
 		r.t.Fatalf("answered %d %s, want %d with code %q", got.status, got.body, status, code)
 	}
@@ -273,7 +275,7 @@ func (r *rig) nowhere(secrets ...string) {
 // addAda makes the administrator ada with a password at a node.
 func addAda(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	if _, err := n.API.CreateAccount(t.Context(), client.CreateAccount{Name: "ada", Role: "admin", Password: password}); err != nil {
+	if _, err := n.API.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ada", Role: "admin", Password: password})); err != nil {
 		t.Fatal(err)
 	}
 }

@@ -10,7 +10,7 @@ import (
 
 	"signalbox.internal/app/private"
 	"signalbox.internal/app/problem"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // exportPath names the file of a [RolloutExport], which is too large to write with every step.
@@ -20,7 +20,7 @@ func (a *App) getRolloutExport(req *http.Request) (any, error) {
 	return a.rollouts.with(req, func(current Rollout) (any, error) {
 		text, err := os.ReadFile(a.rollouts.exportPath(current.ID))
 		if errors.Is(err, fs.ErrNotExist) || err == nil && !json.Valid(text) {
-			return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "the rollout has no readable export; export its revision from the source again")
+			return nil, problem.Refuse(http.StatusNotFound, api.CodeNotFound, "the rollout has no readable export; export its revision from the source again")
 		}
 		return json.RawMessage(text), err
 	})

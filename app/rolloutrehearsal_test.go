@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"signalbox.internal/app"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire/rehearsalapi"
 )
 
@@ -47,7 +47,7 @@ func TestRolloutStoresNoRehearsedValues(t *testing.T) {
 		t.Errorf("the rollout's file: %s, %v; want it without the value", text, err)
 	}
 	r = start(t, r.dir, nil)
-	all := ok[client.List[app.Rollout]](r, r.do("GET", "/api/rollouts", nil)).Items
+	all := ok[api.List[app.Rollout]](r, r.do("GET", "/api/rollouts", nil)).Items
 	if len(all) != 1 || all[0].Targets[0].Rehearsal == nil || all[0].Targets[0].Rehearsal.Counts != summary.Counts {
 		t.Errorf("after the restart: %+v, want one rollout with the counts %+v", all, summary.Counts)
 	}

@@ -19,7 +19,7 @@ import (
 
 	"signalbox.internal/app/private"
 	"signalbox.internal/app/problem"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb/atomicfile"
 	"signalbox.internal/odb/hostfs"
 )
@@ -96,7 +96,7 @@ func (r *rollouts) with(req *http.Request, use func(Rollout) (any, error)) (any,
 	defer r.mu.Unlock()
 	found, exists := r.all[chi.URLParam(req, "id")]
 	if !exists {
-		return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "the rollout does not exist; it may have been deleted")
+		return nil, problem.Refuse(http.StatusNotFound, api.CodeNotFound, "the rollout does not exist; it may have been deleted")
 	}
 	return use(found)
 }
@@ -131,7 +131,7 @@ func (a *App) listRollouts(*http.Request) (any, error) {
 	defer r.mu.Unlock()
 	items := slices.AppendSeq([]Rollout{}, maps.Values(r.all))
 	slices.SortFunc(items, func(x, y Rollout) int { return cmp.Or(y.Created.Compare(x.Created), cmp.Compare(x.ID, y.ID)) })
-	return client.List[Rollout]{Items: items}, nil
+	return api.List[Rollout]{Items: items}, nil
 }
 
 func (a *App) createRollout(req *http.Request) (any, error) {
@@ -158,7 +158,7 @@ func (a *App) updateRollout(req *http.Request) (any, error) {
 	}
 	return a.rollouts.with(req, func(current Rollout) (any, error) {
 		if in.Version != current.Version {
-			return nil, problem.Refuse(http.StatusConflict, client.CodeConflict, "the rollout was changed in another window; check its state before you continue")
+			return nil, problem.Refuse(http.StatusConflict, api.CodeConflict, "the rollout was changed in another window; check its state before you continue")
 		}
 		in.ID, in.Created = current.ID, current.Created
 		return a.rollouts.store(in)
@@ -195,7 +195,7 @@ func (r *rollouts) evict() error {
 		return one.Source == nil || len(one.Targets) != 1 || one.Targets[0].State != final
 	})
 	if len(finished) == 0 {
-		return problem.Refuse(http.StatusConflict, client.CodeConflict, "the app stores at most %d rollouts; delete a finished one first", maxRollouts)
+		return problem.Refuse(http.StatusConflict, api.CodeConflict, "the app stores at most %d rollouts; delete a finished one first", maxRollouts)
 	}
 	return r.remove(slices.MinFunc(finished, func(x, y Rollout) int { return x.Created.Compare(y.Created) }).ID)
 }

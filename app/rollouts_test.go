@@ -10,7 +10,8 @@ import (
 
 	"signalbox.internal/app"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 func TestRolloutsSurviveARestart(t *testing.T) {
@@ -33,7 +34,7 @@ func TestRolloutsSurviveARestart(t *testing.T) {
 	r.stop()
 	write(t, filepath.Join(r.dir, "rollouts"), damaged.ID+".json")
 	r = start(t, r.dir, nil)
-	got := ok[client.List[app.Rollout]](r, r.do("GET", "/api/rollouts", nil)).Items
+	got := ok[adminapi.List[app.Rollout]](r, r.do("GET", "/api/rollouts", nil)).Items
 	if len(got) != 1 || got[0].ID != first.ID || got[0].Version != 2 || got[0].Targets[0].State != "done" {
 		t.Errorf("after the restart: %+v, want version 2 of the undamaged rollout", got)
 	}
@@ -46,7 +47,7 @@ func TestRolloutsSurviveARestart(t *testing.T) {
 	}
 	r.stop()
 	r = start(t, r.dir, nil)
-	if got := ok[client.List[app.Rollout]](r, r.do("GET", "/api/rollouts", nil)).Items; len(got) != 0 {
+	if got := ok[adminapi.List[app.Rollout]](r, r.do("GET", "/api/rollouts", nil)).Items; len(got) != 0 {
 		t.Errorf("a deleted rollout came back: %+v", got)
 	}
 }
@@ -58,7 +59,7 @@ func TestRolloutExport(t *testing.T) {
 	path := "/api/rollouts/" + ok[app.Rollout](r, r.do("POST", "/api/rollouts", draft)).ID
 	r.refused(r.do("GET", path+"/export", nil), http.StatusNotFound, "not_found")
 	r.refused(r.do("PUT", path+"/export", app.RolloutExport{Revision: 8}), http.StatusUnprocessableEntity, "invalid")
-	export := app.RolloutExport{Revision: 7, Request: client.MergeRequest{Select: []string{"job/nightly"}}}
+	export := app.RolloutExport{Revision: 7, Request: promotionapi.MergeRequest{Select: []string{"job/nightly"}}}
 	r.do("PUT", path+"/export", export)
 	export.Request.Answers.Values = map[string]json.RawMessage{"security/erp/password": json.RawMessage(`"secret"`)}
 	r.refused(r.do("PUT", path+"/export", export), http.StatusUnprocessableEntity, "invalid")
@@ -80,7 +81,7 @@ func TestACopyBackRejectsATrackedExport(t *testing.T) {
 	draft := app.Rollout{Name: "hotfix", Source: &app.RolloutSource{Revision: 7, Drift: []string{"package/orders"}}, Targets: []app.RolloutTarget{{Cluster: "test"}}}
 	path := "/api/rollouts/" + ok[app.Rollout](r, r.do("POST", "/api/rollouts", draft)).ID + "/export"
 	r.refused(r.do("PUT", path, app.RolloutExport{Revision: 7}), http.StatusUnprocessableEntity, "invalid")
-	r.do("PUT", path, app.RolloutExport{Revision: 7, Request: client.MergeRequest{Untracked: true}})
+	r.do("PUT", path, app.RolloutExport{Revision: 7, Request: promotionapi.MergeRequest{Untracked: true}})
 	if got := ok[app.RolloutExport](r, r.do("GET", path, nil)); !got.Request.Untracked {
 		t.Errorf("export = %+v, want it untracked", got)
 	}

@@ -4,7 +4,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/node/wire/rehearsalapi"
 )
 
@@ -38,7 +38,7 @@ type RolloutSource struct {
 // RolloutExport is what every cluster of a promotion receives, so that a pending one does not need the source.
 type RolloutExport struct {
 	Revision  int64                      `json:"revision" jsonschema:"of the source"`
-	Request   client.MergeRequest        `json:"request" jsonschema:"without answers"`
+	Request   promotionapi.MergeRequest  `json:"request" jsonschema:"without answers"`
 	Variables map[string]json.RawMessage `json:"variables,omitempty" jsonschema:"specs of the source's variables by name, each with an empty value of the same type"`
 	Warnings  []string                   `json:"warnings,omitempty"`
 }
@@ -70,16 +70,16 @@ type RolloutTarget struct {
 	Upgrade  string   `json:"upgrade,omitempty" jsonschema:"ID of the cluster's latest upgrade before this one"`
 	Changed  bool     `json:"changed,omitempty" jsonschema:"the change is complete, so only the observation remains"`
 
-	Excluded   bool                     `json:"excluded,omitempty" jsonschema:"the last review deselected this cluster"`
-	Choices    map[string]RolloutChoice `json:"choices,omitempty" jsonschema:"the answers of this cluster's last review, by item ID"`
-	Retained   []string                 `json:"retained,omitempty" jsonschema:"IDs of the items that this cluster's plan does not copy, except site fields"`
-	Untested   []string                 `json:"untested,omitempty" jsonschema:"IDs of the items that this cluster retains and a later wave is the first to receive"`
-	Checkpoint string                   `json:"checkpoint,omitempty" jsonschema:"of a verification that has no result yet"`
-	Result     string                   `json:"result,omitempty" jsonschema:"of the verification: passed, failed or not_verified"`
-	Reason     string                   `json:"reason,omitempty" jsonschema:"the cluster's code for why the verification has not passed"`
-	Verified   int64                    `json:"verified,omitempty" jsonschema:"the revision that is verified; after an empty plan, that of the latest promotion"`
-	Inherited  bool                     `json:"inherited,omitempty" jsonschema:"a verification has failed because of an earlier promotion"`
-	Calls      []client.VerifiedCalls   `json:"calls,omitempty" jsonschema:"the most relevant counts of the verification"`
+	Excluded   bool                         `json:"excluded,omitempty" jsonschema:"the last review deselected this cluster"`
+	Choices    map[string]RolloutChoice     `json:"choices,omitempty" jsonschema:"the answers of this cluster's last review, by item ID"`
+	Retained   []string                     `json:"retained,omitempty" jsonschema:"IDs of the items that this cluster's plan does not copy, except site fields"`
+	Untested   []string                     `json:"untested,omitempty" jsonschema:"IDs of the items that this cluster retains and a later wave is the first to receive"`
+	Checkpoint string                       `json:"checkpoint,omitempty" jsonschema:"of a verification that has no result yet"`
+	Result     string                       `json:"result,omitempty" jsonschema:"of the verification: passed, failed or not_verified"`
+	Reason     string                       `json:"reason,omitempty" jsonschema:"the cluster's code for why the verification has not passed"`
+	Verified   int64                        `json:"verified,omitempty" jsonschema:"the revision that is verified; after an empty plan, that of the latest promotion"`
+	Inherited  bool                         `json:"inherited,omitempty" jsonschema:"a verification has failed because of an earlier promotion"`
+	Calls      []promotionapi.VerifiedCalls `json:"calls,omitempty" jsonschema:"the most relevant counts of the verification"`
 
 	Rehearsal         *rehearsalapi.Summary `json:"rehearsal,omitempty" jsonschema:"the verdict and counts of the latest rehearsal; its examples stay on the cluster"`
 	RehearsalAccepted bool                  `json:"rehearsal_accepted,omitempty" jsonschema:"the user has accepted the rehearsal's differences, or that it has no result"`

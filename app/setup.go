@@ -16,6 +16,8 @@ import (
 	"signalbox.internal/cluster/discovery"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
+	"signalbox.internal/node/wire/hostapi"
 )
 
 // setupLinkHeader carries the link of a request whose body is a chunk of a backup.
@@ -35,24 +37,24 @@ type WaitingHost struct {
 
 // SetUpHost asks the app to set up the host of a link.
 type SetUpHost struct {
-	Link    string       `json:"link"`
-	Setup   client.Setup `json:"setup"`
-	Cluster string       `json:"cluster,omitempty" jsonschema:"ID of the saved cluster that issued the join token; it distinguishes a test copy from its original"`
+	Link    string        `json:"link"`
+	Setup   hostapi.Setup `json:"setup"`
+	Cluster string        `json:"cluster,omitempty" jsonschema:"ID of the saved cluster that issued the join token; it distinguishes a test copy from its original"`
 }
 
 // HostSetUp is the outcome of a setup. The host is a node even if a later step failed.
 type HostSetUp struct {
-	Result  client.SetupResult `json:"result"`
-	Cluster string             `json:"cluster,omitempty" jsonschema:"ID of the saved cluster that has the node's CA"`
-	Existed bool               `json:"existed,omitempty" jsonschema:"the cluster was already saved; a join adds the address of the node to it, and a restore changes nothing"`
-	Problem string             `json:"problem,omitempty" jsonschema:"why saving the cluster, waiting for the node or signing in failed"`
+	Result  hostapi.SetupResult `json:"result"`
+	Cluster string              `json:"cluster,omitempty" jsonschema:"ID of the saved cluster that has the node's CA"`
+	Existed bool                `json:"existed,omitempty" jsonschema:"the cluster was already saved; a join adds the address of the node to it, and a restore changes nothing"`
+	Problem string              `json:"problem,omitempty" jsonschema:"why saving the cluster, waiting for the node or signing in failed"`
 }
 
 // discoverHosts lists the waiting hosts on the local network. It takes two seconds.
 func (a *App) discoverHosts(r *http.Request) (any, error) {
 	beacons, err := discovery.Ask(r.Context(), discovery.AskConfig{For: listenFor, Port: a.cfg.DiscoveryPort, Setup: true, Log: a.log})
 	if err != nil {
-		return nil, problem.Refuse(http.StatusServiceUnavailable, client.CodeUnavailable, "cannot listen for announcements: %v", err)
+		return nil, problem.Refuse(http.StatusServiceUnavailable, adminapi.CodeUnavailable, "cannot listen for announcements: %v", err)
 	}
 	hosts := []WaitingHost{}
 	for _, b := range beacons {
@@ -60,7 +62,7 @@ func (a *App) discoverHosts(r *http.Request) (any, error) {
 			hosts = append(hosts, WaitingHost{Name: printable(b.Node, maxName), From: b.From, Fingerprint: "sha256:" + link.CA, Link: link.Text()})
 		}
 	}
-	return client.List[WaitingHost]{Items: hosts}, nil
+	return adminapi.List[WaitingHost]{Items: hosts}, nil
 }
 
 // pinnedClient returns a client that trusts only the CA with the given fingerprint.
@@ -76,7 +78,7 @@ func (a *App) pinnedClient(urls []string, fingerprint, token string) (*client.Cl
 
 // connectToHost returns a client for the reachable address of a link, and the host's state.
 // The caller closes the client.
-func (a *App) connectToHost(ctx context.Context, text string) (*client.Client, client.SetupHost, error) {
+func (a *App) connectToHost(ctx context.Context, text string) (*client.Client, hostapi.SetupHost, error) {
 	link, err := client.ParseSetupLink(text)
 	if err == nil && link.Code == "" {
 		err = errors.New("the link has no code; copy the entire link")
@@ -84,7 +86,7 @@ func (a *App) connectToHost(ctx context.Context, text string) (*client.Client, c
 	if err != nil {
 		var f problem.Faults
 		f.Add("/link", "%v", err)
-		return nil, client.SetupHost{}, f.Err()
+		return nil, hostapi.SetupHost{}, f.Err()
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -98,7 +100,7 @@ func (a *App) connectToHost(ctx context.Context, text string) (*client.Client, c
 		if host, err = a.pinnedClient([]string{address}, "sha256:"+link.CA, link.Code); err != nil {
 			break
 		}
-		var state client.SetupHost
+		var state hostapi.SetupHost
 		if state, err = host.SetupHost(ctx); err == nil {
 			a.lastSetupURL.Store(&address)
 			return host, state, nil
@@ -111,22 +113,22 @@ func (a *App) connectToHost(ctx context.Context, text string) (*client.Client, c
 	if _, foreign := errors.AsType[*foreignAuthorityError](err); foreign {
 		err = problem.Refuse(http.StatusBadGateway, api.CodeWrongAuthority, "the host does not have the link's fingerprint, so nothing was sent: it is already set up, or this is another server")
 	}
-	return nil, client.SetupHost{}, asInvalid(err)
+	return nil, hostapi.SetupHost{}, asInvalid(err)
 }
 
 // asInvalid reports a rejected code, token or passphrase as invalid input. To the pages, 403
 // means that the user's role is insufficient.
 func asInvalid(err error) error {
-	if p, ok := errors.AsType[*client.Problem](err); ok && (p.Status == http.StatusForbidden || p.Status == http.StatusUnauthorized) {
-		return problem.Refuse(http.StatusUnprocessableEntity, client.CodeInvalid, "%s", p.Detail)
+	if p, ok := errors.AsType[*adminapi.Problem](err); ok && (p.Status == http.StatusForbidden || p.Status == http.StatusUnauthorized) {
+		return problem.Refuse(http.StatusUnprocessableEntity, adminapi.CodeInvalid, "%s", p.Detail)
 	}
 	return err
 }
 
 // setupProblem reports a rejected passphrase at its field. The host has already accepted the
 // link's code, so it forbids a restore for no other reason.
-func setupProblem(action client.SetupAction, err error) error {
-	if p, ok := errors.AsType[*client.Problem](err); ok && p.Status == http.StatusForbidden && action == client.SetupRestore {
+func setupProblem(action hostapi.SetupAction, err error) error {
+	if p, ok := errors.AsType[*adminapi.Problem](err); ok && p.Status == http.StatusForbidden && action == hostapi.SetupRestore {
 		var f problem.Faults
 		f.Add("/setup/passphrase", "the passphrase is incorrect")
 		return f.Err()
@@ -150,11 +152,11 @@ func (a *App) describeHost(r *http.Request) (any, error) {
 func (a *App) uploadSetupBackup(r *http.Request) (any, error) {
 	offset, err := strconv.ParseInt(r.URL.Query().Get("offset"), 10, 64)
 	if err != nil {
-		return nil, problem.Refuse(http.StatusBadRequest, client.CodeBadRequest, "offset must be a number of bytes")
+		return nil, problem.Refuse(http.StatusBadRequest, adminapi.CodeBadRequest, "offset must be a number of bytes")
 	}
-	chunk, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, client.MaxSetupChunk))
+	chunk, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, hostapi.MaxSetupChunk))
 	if err != nil {
-		return nil, problem.Refuse(http.StatusBadRequest, client.CodeBadRequest, "the chunk is truncated or exceeds %d MiB", client.MaxSetupChunk>>20)
+		return nil, problem.Refuse(http.StatusBadRequest, adminapi.CodeBadRequest, "the chunk is truncated or exceeds %d MiB", hostapi.MaxSetupChunk>>20)
 	}
 	host, _, err := a.connectToHost(r.Context(), r.Header.Get(setupLinkHeader))
 	if err != nil {
@@ -171,7 +173,7 @@ func (a *App) setUpHost(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	if in.Setup.Action == client.SetupInit && in.Setup.Password == "" { // the result would contain a token, which pages never see
+	if in.Setup.Action == hostapi.SetupInit && in.Setup.Password == "" { // the result would contain a token, which pages never see
 		var f problem.Faults
 		f.Add("/setup/password", "is required")
 		return nil, f.Err()
@@ -193,7 +195,7 @@ func (a *App) setUpHost(r *http.Request) (any, error) {
 }
 
 // adopt saves the cluster of a new node, waits for the node, and signs in if there is a password.
-func (a *App) adopt(ctx context.Context, out *HostSetUp, in client.Setup, issuer string) error {
+func (a *App) adopt(ctx context.Context, out *HostSetUp, in hostapi.Setup, issuer string) error {
 	result := out.Result
 	known, certain := a.list.identify(result.CA, issuer)
 	out.Cluster = known.ID
@@ -219,7 +221,7 @@ func (a *App) adopt(ctx context.Context, out *HostSetUp, in client.Setup, issuer
 		return fmt.Errorf("the node is not serving; see its log on the host: %w", err)
 	}
 	c.poke()
-	if out.Existed && in.Action == client.SetupJoin {
+	if out.Existed && in.Action == hostapi.SetupJoin {
 		c.mu.Lock()
 		saved := c.saved
 		c.mu.Unlock()

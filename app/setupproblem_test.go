@@ -5,21 +5,22 @@ import (
 	"net/http"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/hostapi"
 )
 
 func TestRejectedPassphraseIsReportedAtItsField(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
-		action  client.SetupAction
+		action  hostapi.SetupAction
 		status  int
 		atField bool
 	}{
-		{client.SetupRestore, http.StatusForbidden, true},
-		{client.SetupRestore, http.StatusUnprocessableEntity, false},
-		{client.SetupJoin, http.StatusForbidden, false},
+		{hostapi.SetupRestore, http.StatusForbidden, true},
+		{hostapi.SetupRestore, http.StatusUnprocessableEntity, false},
+		{hostapi.SetupJoin, http.StatusForbidden, false},
 	} {
-		p, ok := errors.AsType[*client.Problem](setupProblem(c.action, &client.Problem{Status: c.status}))
+		p, ok := errors.AsType[*api.Problem](setupProblem(c.action, &api.Problem{Status: c.status}))
 		if !ok || p.Status != http.StatusUnprocessableEntity {
 			t.Fatalf("%+v: got %v", c, p)
 		}

@@ -12,7 +12,7 @@ import (
 
 	"signalbox.internal/app/problem"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 )
 
 // Shell is the window around the page. Its methods may be called from any goroutine;
@@ -121,7 +121,7 @@ func (s *shell) take(*http.Request) (any, error) {
 	s.Loaded()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	out := client.List[ShellEvent]{Items: append([]ShellEvent{}, s.inbox...)}
+	out := adminapi.List[ShellEvent]{Items: append([]ShellEvent{}, s.inbox...)}
 	s.inbox = nil
 	for _, e := range out.Items {
 		s.app.log.Debug("event queued for page", "type", e.Type, "command", e.Command)
@@ -209,7 +209,7 @@ func (s *shell) fault(r *http.Request) (any, error) {
 
 // DialogOpen is what a window answers that has a dialog open already.
 func DialogOpen() error {
-	return problem.Refuse(http.StatusConflict, client.CodeUnavailable, "a file dialog is already open")
+	return problem.Refuse(http.StatusConflict, adminapi.CodeUnavailable, "a file dialog is already open")
 }
 
 // Command tells the page that an item of the menu was chosen.

@@ -17,7 +17,7 @@ import (
 	"signalbox.internal/app"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -169,7 +169,7 @@ func TestPickedBounds(t *testing.T) {
 	}
 	r := startIn(t, "", &person{})
 	r.app.Drop([]string{dir, filepath.Join(dir, "missing")})
-	events := ok[client.List[app.ShellEvent]](r, r.do("POST", "/api/shell/take", nil)).Items
+	events := ok[adminapi.List[app.ShellEvent]](r, r.do("POST", "/api/shell/take", nil)).Items
 	if len(events) != 1 || events[0].Dropped == nil {
 		t.Fatalf("events %+v", events)
 	}
@@ -221,11 +221,11 @@ func TestInbox(t *testing.T) {
 	if got := ok[api.Changes](r, r.do("GET", "/api/events?after="+cursor, nil)); !slices.Contains(got.Changes, api.Change{Type: api.ChangeShell}) {
 		t.Errorf("the poll says %+v", got)
 	}
-	got := ok[client.List[app.ShellEvent]](r, r.do("POST", "/api/shell/take", nil)).Items
+	got := ok[adminapi.List[app.ShellEvent]](r, r.do("POST", "/api/shell/take", nil)).Items
 	if len(got) != 3 || got[0].Command != "settings" || got[1].Link == "" || got[2].Cluster != "one" {
 		t.Errorf("told %+v", got)
 	}
-	if again := ok[client.List[app.ShellEvent]](r, r.do("POST", "/api/shell/take", nil)).Items; len(again) != 0 {
+	if again := ok[adminapi.List[app.ShellEvent]](r, r.do("POST", "/api/shell/take", nil)).Items; len(again) != 0 {
 		t.Errorf("told again %+v", again)
 	}
 	r.nowhere("secret-code")

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"signalbox.internal/app"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 func TestClosingAsksBeforeInputIsLost(t *testing.T) {
@@ -14,7 +14,7 @@ func TestClosingAsksBeforeInputIsLost(t *testing.T) {
 	var quits atomic.Int32
 	mayClose := func() bool { return r.app.MayClose(func() { quits.Add(1) }) }
 	asked := func() bool {
-		events := ok[client.List[app.ShellEvent]](r, r.do("POST", "/api/shell/take", nil)).Items
+		events := ok[api.List[app.ShellEvent]](r, r.do("POST", "/api/shell/take", nil)).Items
 		return len(events) == 1 && events[0].Type == app.ShellClose
 	}
 	if !mayClose() || asked() {

@@ -16,7 +16,7 @@ import (
 	"github.com/go-chi/chi/v5"
 
 	"signalbox.internal/app/problem"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // The bounds of what a user picks or drops at once.
@@ -159,7 +159,7 @@ func (s *shellFiles) open(id string) (*os.File, error) {
 	f, ok := s.held[id]
 	s.mu.Unlock()
 	if !ok || s.now().After(f.until) {
-		return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "this file was not selected, or the selection has expired: select it again")
+		return nil, problem.Refuse(http.StatusNotFound, api.CodeNotFound, "this file was not selected, or the selection has expired: select it again")
 	}
 	if f.dir != "" {
 		return os.OpenInRoot(f.dir, f.path)
@@ -204,8 +204,8 @@ func (s *shell) file(w http.ResponseWriter, r *http.Request) {
 	}
 	if err != nil {
 		p := problemOf(err)
-		if p.Code == client.CodeInternal {
-			p = problem.Refuse(http.StatusGone, client.CodeNotFound, "the file can no longer be read")
+		if p.Code == api.CodeInternal {
+			p = problem.Refuse(http.StatusGone, api.CodeNotFound, "the file can no longer be read")
 		}
 		problem.Write(w, p)
 	}
@@ -217,14 +217,14 @@ func sendFile(w http.ResponseWriter, f *os.File) error {
 		return err
 	}
 	if !info.Mode().IsRegular() {
-		return problem.Refuse(http.StatusGone, client.CodeNotFound, "%s is no longer a regular file", filepath.Base(f.Name()))
+		return problem.Refuse(http.StatusGone, api.CodeNotFound, "%s is no longer a regular file", filepath.Base(f.Name()))
 	}
 	content, err := io.ReadAll(io.LimitReader(f, maxPickedFile+1)) // it may grow meanwhile
 	if err != nil {
 		return err
 	}
 	if len(content) > maxPickedFile {
-		return problem.Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "%s has grown beyond %d MiB", filepath.Base(f.Name()), maxPickedFile>>20)
+		return problem.Refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "%s has grown beyond %d MiB", filepath.Base(f.Name()), maxPickedFile>>20)
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("Content-Type", "application/octet-stream")

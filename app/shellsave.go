@@ -19,7 +19,7 @@ import (
 
 	"signalbox.internal/app/problem"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/odb/atomicfile"
 )
 
@@ -66,7 +66,7 @@ func notSaved(path string, err error) error {
 	if pe, ok := errors.AsType[*os.PathError](err); ok {
 		err = pe.Err
 	}
-	return problem.Refuse(http.StatusConflict, client.CodeUnavailable, "%s cannot be written: %v", path, err)
+	return problem.Refuse(http.StatusConflict, adminapi.CodeUnavailable, "%s cannot be written: %v", path, err)
 }
 
 func (t *target) Write(p []byte) (int, error) {
@@ -132,7 +132,7 @@ func (s *shellSaves) put(id string, t *target) error {
 	}
 	if len(s.open) >= maxSaves {
 		t.drop()
-		return problem.Refuse(http.StatusConflict, client.CodeUnavailable, "too many files are being saved at once")
+		return problem.Refuse(http.StatusConflict, adminapi.CodeUnavailable, "too many files are being saved at once")
 	}
 	s.open[id] = t
 	return nil
@@ -144,7 +144,7 @@ func (s *shellSaves) get(id string, end bool) (*target, error) {
 	defer s.mu.Unlock()
 	t, ok := s.open[id]
 	if !ok {
-		return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "this save is no longer in progress: save the file again")
+		return nil, problem.Refuse(http.StatusNotFound, adminapi.CodeNotFound, "this save is no longer in progress: save the file again")
 	}
 	t.at = s.now()
 	if end {
@@ -172,7 +172,7 @@ func (s *shell) write(r *http.Request) (any, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if at := r.URL.Query().Get("at"); at != strconv.FormatInt(t.size, 10) {
-		return nil, problem.Refuse(http.StatusConflict, client.CodeConflict, "the next chunk must start at offset %d", t.size)
+		return nil, problem.Refuse(http.StatusConflict, adminapi.CodeConflict, "the next chunk must start at offset %d", t.size)
 	}
 	if _, err := io.Copy(t, http.MaxBytesReader(nil, r.Body, problem.MaxBody)); err != nil {
 		return nil, notSaved(t.path, err)
@@ -189,7 +189,7 @@ func (s *shell) finish(r *http.Request) (any, error) {
 	defer t.mu.Unlock()
 	if want := r.URL.Query().Get("size"); want != strconv.FormatInt(t.size, 10) {
 		t.drop()
-		return nil, problem.Refuse(http.StatusConflict, client.CodeConflict, "expected %s bytes but received %d; nothing was saved", printable(want, maxWord), t.size)
+		return nil, problem.Refuse(http.StatusConflict, adminapi.CodeConflict, "expected %s bytes but received %d; nothing was saved", printable(want, maxWord), t.size)
 	}
 	return t.keep()
 }
@@ -333,7 +333,7 @@ func (o *intoFile) trailer(name string) error {
 	value := func(name string) string { return o.header.Get(name) + o.header.Get(http.TrailerPrefix+name) }
 	good, bad := strings.CutSuffix(name, "-Error")
 	if why := value(good + "-Error"); why != "" {
-		return problem.Refuse(http.StatusBadGateway, client.CodeInternal, "the cluster could not complete the download: %s", why)
+		return problem.Refuse(http.StatusBadGateway, adminapi.CodeInternal, "the cluster could not complete the download: %s", why)
 	}
 	if !bad && value(name) == "" {
 		return brokeOff()
@@ -346,7 +346,7 @@ func brokeOff() error {
 }
 
 func (o *intoFile) refusal() error {
-	var p client.Problem
+	var p adminapi.Problem
 	if err := json.Unmarshal(o.problem.Bytes(), &p); err != nil || p.Code == "" {
 		return fmt.Errorf("response status %d", o.status)
 	}

@@ -14,7 +14,9 @@ import (
 	"strings"
 
 	"signalbox.internal/app/problem"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 const (
@@ -80,7 +82,7 @@ func (s *shell) binaryPaths(ctx context.Context, in UploadBinaries) ([]string, e
 	stored, _ := s.binaries.Load(in.File)
 	path, chosen := stored.(string)
 	if !chosen {
-		return nil, problem.Refuse(http.StatusNotFound, client.CodeNotFound, "the binary is no longer selected; choose it again")
+		return nil, problem.Refuse(http.StatusNotFound, api.CodeNotFound, "the binary is no longer selected; choose it again")
 	}
 	return []string{path}, nil
 }
@@ -96,7 +98,7 @@ func (s *shell) uploadBinaries(r *http.Request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	uploaded := client.List[client.UpgradeBinary]{Items: []client.UpgradeBinary{}}
+	uploaded := api.List[base.UpgradeBinary]{Items: []base.UpgradeBinary{}}
 	for _, path := range binaries {
 		binary, err := s.uploadBinary(r.Context(), in.Cluster, path)
 		if err != nil {
@@ -107,7 +109,7 @@ func (s *shell) uploadBinaries(r *http.Request) (any, error) {
 	return uploaded, nil
 }
 
-func (s *shell) uploadBinary(ctx context.Context, cluster, path string) (binary client.UpgradeBinary, err error) {
+func (s *shell) uploadBinary(ctx context.Context, cluster, path string) (binary base.UpgradeBinary, err error) {
 	signature, err := readSignature(path)
 	if err != nil {
 		return binary, unreadable(path+signatureSuffix, "; only signed binaries are accepted")
@@ -126,7 +128,7 @@ func (s *shell) uploadBinary(ctx context.Context, cluster, path string) (binary 
 	}
 	req.Body, req.GetBody, req.ContentLength = file, nil, -1
 	req.Header.Set("Content-Type", "application/octet-stream")
-	req.Header.Set(client.SignatureHeader, base64.StdEncoding.EncodeToString(signature))
+	req.Header.Set(upgradeapi.SignatureHeader, base64.StdEncoding.EncodeToString(signature))
 	out := &intoFile{header: http.Header{}} // without a file, it buffers the response
 	if err := s.serveInto(out, req); err != nil {
 		return binary, err
@@ -164,5 +166,5 @@ func readSignature(binary string) ([]byte, error) {
 }
 
 func unreadable(path, advice string) error {
-	return problem.Refuse(http.StatusNotFound, client.CodeNotFound, "%s is missing or cannot be read%s", filepath.Base(path), advice)
+	return problem.Refuse(http.StatusNotFound, api.CodeNotFound, "%s is missing or cannot be read%s", filepath.Base(path), advice)
 }

@@ -12,7 +12,8 @@ import (
 	"signalbox.internal/app"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -26,7 +27,7 @@ func TestUploadBinaries(t *testing.T) {
 	c := r.add(n.Link, nil)
 	ok[api.Cluster](r, r.do("POST", "/api/clusters/"+c.ID+"/sign-in", api.SignIn{Token: n.Token}))
 	ask := app.UploadBinaries{Cluster: c.ID}
-	if got := ok[client.List[client.UpgradeBinary]](r, r.do("POST", "/api/shell/upload-binaries", ask)); len(got.Items) != 0 {
+	if got := ok[adminapi.List[base.UpgradeBinary]](r, r.do("POST", "/api/shell/upload-binaries", ask)); len(got.Items) != 0 {
 		t.Errorf("a canceled dialog uploaded %+v", got)
 	}
 	p.picks = []string{filepath.Join(dir, "signalbox")}

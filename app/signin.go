@@ -12,6 +12,9 @@ import (
 	"signalbox.internal/app/vault"
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 // signTime is how long signing in may take; revokeTime is how long signing out waits
@@ -91,7 +94,7 @@ func (c *conn) signIn(ctx context.Context, in api.SignIn) error {
 		return err
 	}
 	if in.Token != "" {
-		me, err := cl.Me(ctx)
+		me, err := cl.Call(ctx, signinapi.GetMe, wire.None{})
 		if err != nil {
 			return err
 		}
@@ -100,12 +103,12 @@ func (c *conn) signIn(ctx context.Context, in api.SignIn) error {
 	if in.Identity != "" {
 		return c.signInToDirectory(ctx, cl, in)
 	}
-	return c.signInAs(ctx, cl, client.SignIn{Account: in.Account, Password: in.Password, Code: in.Code, Ticket: in.Ticket})
+	return c.signInAs(ctx, cl, signinapi.SignIn{Account: in.Account, Password: in.Password, Code: in.Code, Ticket: in.Ticket})
 }
 
 // claim makes the cluster's first administrator with a one-time code and signs in as
 // that.
-func (c *conn) claim(ctx context.Context, in client.Claim) error {
+func (c *conn) claim(ctx context.Context, in signinapi.Claim) error {
 	c.signing.Lock()
 	defer c.signing.Unlock()
 	if err := c.vaultOpen(ctx); err != nil {
@@ -117,35 +120,35 @@ func (c *conn) claim(ctx context.Context, in client.Claim) error {
 	if err != nil {
 		return err
 	}
-	claimed, err := cl.Claim(ctx, in)
+	claimed, err := cl.Call(ctx, signinapi.ClaimOp, wire.WithBody(in))
 	if err != nil {
 		return err
 	}
 	if claimed.Token == "" { // claimed, but no token could be made
-		return c.signInAs(ctx, cl, client.SignIn{Account: claimed.Account, Password: in.Password})
+		return c.signInAs(ctx, cl, signinapi.SignIn{Account: claimed.Account, Password: in.Password})
 	}
-	me := client.Me{Account: claimed.Account, Role: claimed.Role, Expires: claimed.Expires}
+	me := signinapi.Me{Account: claimed.Account, Role: claimed.Role, Expires: claimed.Expires}
 	if err := c.signedIn(ctx, credential{Token: claimed.Token, Session: true}, me); err != nil {
 		return err
 	}
-	if err := c.signInAs(ctx, cl, client.SignIn{Account: claimed.Account, Password: in.Password}); err != nil { // the claim's token is not renewable
+	if err := c.signInAs(ctx, cl, signinapi.SignIn{Account: claimed.Account, Password: in.Password}); err != nil { // the claim's token is not renewable
 		c.log.Info("cannot start a renewable sign-in; this one ends after 12 hours", "error", reason(err))
 	}
 	return nil
 }
 
-func (c *conn) signInAs(ctx context.Context, cl *client.Client, in client.SignIn) error {
+func (c *conn) signInAs(ctx context.Context, cl *client.Client, in signinapi.SignIn) error {
 	in.Token, in.Renewal = true, newRenewalSecret()
-	me, err := cl.SignIn(ctx, in)
+	me, err := cl.Call(ctx, signinapi.SignInOp, wire.WithBody(in))
 	if hasStatus(err, http.StatusBadRequest) || hasStatus(err, http.StatusUnprocessableEntity) { // an older release
 		in.Renewal = ""
-		me, err = cl.SignIn(ctx, in)
+		me, err = cl.Call(ctx, signinapi.SignInOp, wire.WithBody(in))
 	}
 	if err != nil {
 		return err
 	}
 	if me.Bearer == "" {
-		return problem.Refuse(http.StatusBadGateway, client.CodeInternal, "the cluster returned no token at sign-in; its release is too old for this app")
+		return problem.Refuse(http.StatusBadGateway, adminapi.CodeInternal, "the cluster returned no token at sign-in; its release is too old for this app")
 	}
 	if me.OutageNode != "" { // the cluster could not store the secret
 		in.Renewal = ""
@@ -168,7 +171,7 @@ func (c *conn) vaultOpen(ctx context.Context) error {
 
 // signedIn keeps a credential that the cluster has taken. One that cannot be kept is
 // revoked again; the one before is, when it came from a sign-in here.
-func (c *conn) signedIn(ctx context.Context, cred credential, me client.Me) error {
+func (c *conn) signedIn(ctx context.Context, cred credential, me signinapi.Me) error {
 	old := c.previous(ctx)
 	text, err := json.Marshal(cred)
 	if err != nil {
@@ -215,7 +218,7 @@ func (c *conn) revoke(ctx context.Context, cred credential) {
 	defer cancel()
 	cl, err := c.client(c.via(), cred.Token)
 	if err == nil {
-		err = cl.SignOut(ctx)
+		err = cl.Do(ctx, signinapi.SignOut, signinapi.SignOutInput{})
 	}
 	if err != nil {
 		c.log.Info("cannot revoke token; it remains valid until it expires", "error", reason(err))
@@ -248,9 +251,9 @@ func (c *conn) endToken(ctx context.Context, token string) api.SignedOut {
 	defer cancel()
 	cl, err := c.client(c.via(), token)
 	if err == nil {
-		err = cl.SignOut(ctx)
+		err = cl.Do(ctx, signinapi.SignOut, signinapi.SignOutInput{})
 	}
-	p, refused := errors.AsType[*client.Problem](err)
+	p, refused := errors.AsType[*adminapi.Problem](err)
 	if err == nil || refused && p.Status == http.StatusUnauthorized {
 		return api.SignedOut{Revoked: true}
 	}

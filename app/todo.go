@@ -5,7 +5,6 @@ import (
 	"maps"
 	"time"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/todoapi"
 )
@@ -109,5 +108,5 @@ func (c *conn) readTodo(ctx context.Context, token string) (todoapi.TodoList, er
 	}
 	ctx, cancel := context.WithTimeout(ctx, todoTimeout)
 	defer cancel()
-	return client.Call(ctx, cl, todoapi.ListTodo, wire.None{})
+	return cl.Call(ctx, todoapi.ListTodo, wire.None{})
 }

@@ -10,9 +10,12 @@ import (
 
 	"signalbox.internal/app/vault"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/api/failure"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -145,7 +148,7 @@ func (c *conn) tokenNow(ctx context.Context) string {
 }
 
 // ask reads what a token allows to see; without one, only whether a node answers.
-func (c *conn) ask(ctx context.Context, way *failover, token string) (*client.Status, []client.Node, error) {
+func (c *conn) ask(ctx context.Context, way *failover, token string) (*statusapi.Status, []nodeapi.Node, error) {
 	cl, err := c.client(way, token)
 	if err != nil {
 		return nil, nil, err
@@ -154,11 +157,11 @@ func (c *conn) ask(ctx context.Context, way *failover, token string) (*client.St
 		_, err := cl.Health(ctx)
 		return nil, nil, err
 	}
-	status, err := cl.Status(ctx)
+	status, err := cl.Call(ctx, statusapi.GetStatus, wire.None{})
 	if err != nil {
 		return nil, nil, err
 	}
-	nodes, err := cl.Nodes(ctx)
+	nodes, err := cl.List(ctx, statusapi.ListNodes, wire.None{})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -174,7 +177,7 @@ func unreachable(err error) (down bool, why string) {
 	if err == nil {
 		return false, ""
 	}
-	if p, ok := errors.AsType[*client.Problem](err); ok {
+	if p, ok := errors.AsType[*adminapi.Problem](err); ok {
 		if p.Code == "" { // whatever answers is no node
 			return true, p.Detail
 		}
@@ -185,14 +188,14 @@ func unreachable(err error) (down bool, why string) {
 
 // troubled tells what a node that answers says is wrong.
 func troubled(err error) string {
-	if p, ok := errors.AsType[*client.Problem](err); ok && p.Status != http.StatusUnauthorized {
+	if p, ok := errors.AsType[*adminapi.Problem](err); ok && p.Status != http.StatusUnauthorized {
 		return p.Detail
 	}
 	return ""
 }
 
 // learn keeps what the cluster said; the caller holds c.mu.
-func (c *conn) learn(at time.Time, status *client.Status, nodes []client.Node) {
+func (c *conn) learn(at time.Time, status *statusapi.Status, nodes []nodeapi.Node) {
 	for i, n := range nodes { // file names and run IDs must not reach the disk
 		if n.Work != nil {
 			nodes[i].Work = n.Work.Summary(len(n.Work.Items))
@@ -210,7 +213,7 @@ func (c *conn) learn(at time.Time, status *client.Status, nodes []client.Node) {
 }
 
 // sameNodes compares nodes without what changes with every look.
-func sameNodes(a, b []client.Node) bool {
+func sameNodes(a, b []nodeapi.Node) bool {
 	if len(a) != len(b) {
 		return false
 	}
@@ -248,7 +251,7 @@ func (c *conn) listen(ctx context.Context, cursor string) (next string, again bo
 			woken <- false
 		}
 	}()
-	events, err := cl.Events(call, cursor)
+	events, err := cl.Call(call, statusapi.GetEvents, statusapi.EventsInput{After: cursor})
 	quiet := err != nil && call.Err() != nil
 	cancel()
 	if <-woken || ctx.Err() != nil {

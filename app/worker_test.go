@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
-	nodeapi "signalbox.internal/node/api"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 )
 
@@ -19,7 +19,7 @@ func TestWokenWorkerRetainsItsEventCursor(t *testing.T) {
 	c := r.add(n.Link, nil)
 	var with, without atomic.Int64 // polls, by whether they have a cursor
 	t.Cleanup(r.app.Intercept(c.ID, func(request *http.Request, next http.RoundTripper) (*http.Response, error) {
-		if isPoll := request.URL.Path == nodeapi.Prefix+"/events"; isPoll && request.URL.Query().Has("after") {
+		if isPoll := request.URL.Path == adminapi.Prefix+"/events"; isPoll && request.URL.Query().Has("after") {
 			with.Add(1)
 		} else if isPoll && with.Load() > 0 {
 			without.Add(1)

@@ -5,11 +5,13 @@ import (
 	"context"
 	"path/filepath"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/restartapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -44,18 +46,18 @@ func (n *Node) acted(action, outcome, subject, detail string) {
 }
 
 // restartEnded tells the audit log, and who watches the node, of a rolling restart.
-func (n *Node) restartEnded(r api.RollingRestart) {
+func (n *Node) restartEnded(r restartapi.RollingRestart) {
 	outcome := odb.AuditDone
-	if r.State != api.RestartDone {
+	if r.State != restartapi.RestartDone {
 		outcome = odb.AuditFailed
 	}
 	n.acted("rollingRestart", outcome, "restart/"+r.ID, cmp.Or(r.Error, r.State))
-	n.events.Publish(api.Event{Type: events.Node, Text: "rolling restart is " + r.State})
+	n.events.Publish(statusapi.Event{Type: events.Node, Text: "rolling restart is " + r.State})
 }
 
 // keysReplaced tells the audit log, and who watches the node, that the keys of the cluster
 // are replaced.
-func (n *Node) keysReplaced(r api.KeyReplacement) {
+func (n *Node) keysReplaced(r keyapi.KeyReplacement) {
 	n.acted("replaceKeys", odb.AuditDone, "authority/"+r.Authority, "started by "+r.By)
 	n.authorityChanged()
 }
@@ -65,7 +67,7 @@ func (n *Node) authorityChanged() {
 	if err := n.writeRunFile(); err != nil { // it has a link with the authority
 		n.log.Warn("cannot write node description", "error", err)
 	}
-	n.events.Publish(api.Event{Type: events.Node, Node: n.cfg.Name, Text: "the cluster's certificate authority was replaced"})
+	n.events.Publish(statusapi.Event{Type: events.Node, Node: n.cfg.Name, Text: "the cluster's certificate authority was replaced"})
 }
 
 // deployedFromFolder tells the audit log what the deploy folder has led to.

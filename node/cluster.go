@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/clusterview"
 	"signalbox.internal/node/internal/ops/flowmap"
@@ -16,6 +15,7 @@ import (
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/traffic/floating"
 	"signalbox.internal/node/internal/traffic/mesh"
+	"signalbox.internal/node/wire/backupapi"
 )
 
 // openCluster builds what concerns all nodes: how they are, their keys, restarts.
@@ -127,7 +127,7 @@ func (n *Node) newClusterView() *clusterview.Cluster {
 			Warnings: func(ctx context.Context) []string {
 				return slices.Concat(n.certificates.Warnings(), n.cache.Warnings(ctx, n.store), n.replacement.Warnings(ctx))
 			},
-			LastBackup: func(ctx context.Context) (*api.LastBackup, error) { return recovery.LastBackup(ctx, n.store) },
+			LastBackup: func(ctx context.Context) (*backupapi.LastBackup, error) { return recovery.LastBackup(ctx, n.store) },
 		},
 		Recorder:  n.recorder,
 		Figures:   n.figures,

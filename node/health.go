@@ -7,10 +7,12 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/lb"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/ports"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -88,11 +90,11 @@ func (n *Node) newMonitor() *health.Monitor {
 		Control:     n.certs.Get,
 		Authority:   n.authority.Certificate,
 		Snapshot:    func() *odb.Snapshot { return n.rec.Snapshot() },
-		ODB:         func() api.Part { return n.cluster.ODBState() },
-		Group:       func(ctx context.Context) *api.ODBGroup { return n.group.View(ctx) },
-		LastBackup:  func(ctx context.Context) (*api.LastBackup, error) { return recovery.LastBackup(ctx, n.store) },
+		ODB:         func() statusapi.Part { return n.cluster.ODBState() },
+		Group:       func(ctx context.Context) *placementapi.ODBGroup { return n.group.View(ctx) },
+		LastBackup:  func(ctx context.Context) (*backupapi.LastBackup, error) { return recovery.LastBackup(ctx, n.store) },
 		Credentials: n.durable,
 		Deliveries:  func() []health.Delivery { return n.alerts.Deliveries() },
-		Comparison:  func() *api.ODBComparison { return n.group.Comparison() },
+		Comparison:  func() *placementapi.ODBComparison { return n.group.Comparison() },
 	})
 }

@@ -10,12 +10,12 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/cluster/discovery"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 )
@@ -56,7 +56,7 @@ func (n *Node) openGossip(ctx context.Context) error {
 		Rescued:   func() bool { return n.group.MayBeRescued() },
 		OnChange: func(node, what string) {
 			n.peerServer.Expel()
-			n.events.Publish(api.Event{Type: events.Node, Node: node, Text: what})
+			n.events.Publish(statusapi.Event{Type: events.Node, Node: node, Text: what})
 		},
 		Seeds: n.seeds.List,
 		Clock: n.clock,

@@ -4,7 +4,6 @@ import (
 	"context"
 	"path/filepath"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/runtime/mails"
 	"signalbox.internal/node/internal/runtime/outcomes"
@@ -12,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/traffic/mcp"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 func (n *Node) newOutcomes() *outcomes.Store {
@@ -33,7 +33,7 @@ func (n *Node) newOutcomes() *outcomes.Store {
 		AdmitGroups: func(ctx context.Context) error {
 			return n.features().Require(ctx, feature.SafeDefaults, "the record")
 		},
-		ContentRule: func(channel string) api.ContentRule { return n.messages.ContentRule(channel) },
+		ContentRule: func(channel string) workflowapi.ContentRule { return n.messages.ContentRule(channel) },
 		Question:    mails.Question,
 		Claims:      mcp.ClaimRules(n.checkToolResult),
 		Steps:       unknownstep.Steps{},

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/demo"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/ops/joining"
@@ -18,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -202,9 +202,9 @@ func (n *Node) changed(ctx context.Context, revision int64) error {
 
 // publish tells those who watch the node that its configuration moved on.
 func (n *Node) publish(revision int64, problems []odb.Problem, problemsChanged bool) {
-	n.events.Publish(api.Event{Type: events.Revision, Revision: revision})
+	n.events.Publish(statusapi.Event{Type: events.Revision, Revision: revision})
 	if problemsChanged {
-		n.events.Publish(api.Event{
+		n.events.Publish(statusapi.Event{
 			Type:     events.Problems,
 			Revision: revision,
 			Text:     fmt.Sprintf("%d definitions could not be applied", len(problems)),

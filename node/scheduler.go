@@ -4,13 +4,13 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/runtime/jobs"
 	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
 	"signalbox.internal/node/internal/storage/retention"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"
 )
@@ -46,7 +46,7 @@ func (n *Node) openSchedule(context.Context) (err error) {
 			return n.integrations.IsIntegration(ctx, snap, n.deployer, service)
 		},
 		OnNews: func(node, what string) {
-			n.events.Publish(api.Event{Type: events.Node, Node: node, Text: what})
+			n.events.Publish(statusapi.Event{Type: events.Node, Node: node, Text: what})
 		},
 	})
 	if err == nil {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"net/http"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/internal/ops/send"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,6 +20,6 @@ func (n *Node) sender() send.Sender {
 		Route:     func(r *http.Request) string { return n.channels.Find(r) },
 		Files:     func(name string) (file.System, func(), error) { return n.outgoing.Files(name) },
 		Publish:   n.topics.Publish,
-		Consumers: func(ctx context.Context) api.Consumers { return n.cluster.Consumers(ctx) },
+		Consumers: func(ctx context.Context) channelapi.Consumers { return n.cluster.Consumers(ctx) },
 	}
 }

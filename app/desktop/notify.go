@@ -9,7 +9,7 @@ import (
 	"github.com/wailsapp/wails/v2/pkg/runtime"
 
 	"signalbox.internal/app"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/alertapi"
 )
 
 // notification is one system notification. A click on it opens the cluster.
@@ -53,7 +53,7 @@ func (s settings) incidentNotifications(i app.Incidents) (out []notification) {
 	return out
 }
 
-func messagesOf(alerts []client.Alert) (lines []string) {
+func messagesOf(alerts []alertapi.Alert) (lines []string) {
 	for _, alert := range alerts {
 		lines = append(lines, alert.Message)
 	}

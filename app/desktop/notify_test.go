@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"signalbox.internal/app"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/alertapi"
 )
 
 func TestIncidentNotifications(t *testing.T) {
@@ -13,8 +13,8 @@ func TestIncidentNotifications(t *testing.T) {
 	s := settings{Texts: map[string]string{"window.resolved": "Alarm auf {name} behoben"}}
 	got := s.incidentNotifications(app.Incidents{
 		ClusterID: "c1", ClusterName: "Plant {n}",
-		Fired:    []client.Alert{{Message: "erp is down"}, {Message: "<b>crm</b> is down"}},
-		Resolved: []client.Alert{{Message: "job nightly failed"}},
+		Fired:    []alertapi.Alert{{Message: "erp is down"}, {Message: "<b>crm</b> is down"}},
+		Resolved: []alertapi.Alert{{Message: "job nightly failed"}},
 		Todo:     []string{"orders.ship"},
 	})
 	want := []notification{

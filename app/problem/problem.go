@@ -17,19 +17,19 @@ import (
 	"time"
 
 	"signalbox.internal/app/private"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // MaxBody is the largest body of a request to the app itself.
 const MaxBody = 4 << 20
 
 // Refuse makes a problem.
-func Refuse(status int, code, format string, args ...any) *client.Problem {
-	return &client.Problem{Status: status, Code: code, Detail: fmt.Sprintf(format, args...)}
+func Refuse(status int, code, format string, args ...any) *api.Problem {
+	return &api.Problem{Status: status, Code: code, Detail: fmt.Sprintf(format, args...)}
 }
 
 // Faults collects what is wrong with an input.
-type Faults struct{ p client.Problem }
+type Faults struct{ p api.Problem }
 
 // Add notes a fault at a JSON pointer.
 func (f *Faults) Add(pointer, format string, args ...any) {
@@ -43,12 +43,12 @@ func (f *Faults) Err() error {
 	if len(f.p.Errors) == 0 {
 		return nil
 	}
-	f.p.Status, f.p.Code, f.p.Detail = http.StatusUnprocessableEntity, client.CodeInvalid, "invalid input"
+	f.p.Status, f.p.Code, f.p.Detail = http.StatusUnprocessableEntity, api.CodeInvalid, "invalid input"
 	return &f.p
 }
 
 // Write answers with p.
-func Write(w http.ResponseWriter, p *client.Problem) {
+func Write(w http.ResponseWriter, p *api.Problem) {
 	p.Type, p.Title = "about:blank", http.StatusText(p.Status)
 	text, err := json.Marshal(p)
 	if err != nil { // a problem is made of texts and raw JSON that was read before
@@ -71,18 +71,18 @@ func DecodeUpTo[T any](r *http.Request, limit int64) (T, error) {
 	text, err := io.ReadAll(http.MaxBytesReader(nil, r.Body, limit))
 	if err != nil {
 		if _, ok := errors.AsType[*http.MaxBytesError](err); ok {
-			return in, Refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the request body exceeds %d MiB", limit>>20)
+			return in, Refuse(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "the request body exceeds %d MiB", limit>>20)
 		}
-		return in, Refuse(http.StatusBadRequest, client.CodeBadRequest, "the request body is truncated")
+		return in, Refuse(http.StatusBadRequest, api.CodeBadRequest, "the request body is truncated")
 	}
 	if len(bytes.TrimSpace(text)) == 0 {
 		return in, nil
 	}
 	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
-		return in, Refuse(http.StatusUnsupportedMediaType, client.CodeMediaType, "the request body must be application/json")
+		return in, Refuse(http.StatusUnsupportedMediaType, api.CodeMediaType, "the request body must be application/json")
 	}
 	if err := private.Decode(text, &in); err != nil {
-		return in, Refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid request body: %v", err)
+		return in, Refuse(http.StatusBadRequest, api.CodeBadRequest, "invalid request body: %v", err)
 	}
 	return in, nil
 }

@@ -12,21 +12,23 @@ import (
 
 // location says where a source is and how its types are exported.
 type location struct {
-	dirs     []string
+	dir      string
 	prefix   string // before a name that an earlier package has too
 	onDemand bool   // only the types that other packages refer to are exported
 }
 
-// packages are read in this order, before the other wire packages; the first that has a name keeps it as it is.
-// node/api/base, node/api and the client, which alias each other's types, count as one package.
+// packages are read in this order; the first that has a name keeps it as it is. The wire packages that
+// are not listed follow node/api.
 var packages = []location{
-	{dirs: []string{"node/api/base", "node/api", "node/admin/client"}},
-	{dirs: []string{"frontend/api"}, prefix: "App"},
-	{dirs: []string{"app"}, prefix: "App"},
-	{dirs: []string{"node/internal/integration/model"}, prefix: integrationPrefix},
-	{dirs: []string{wireDir + "/integrationapi"}, prefix: integrationPrefix},
-	{dirs: []string{"odb"}, prefix: "Odb", onDemand: true},
-	{dirs: []string{wireDir}, prefix: "Wire"},
+	{dir: "node/api/base"},
+	{dir: "node/api"},
+	{dir: "frontend/api", prefix: "App"},
+	{dir: "app", prefix: "App"},
+	{dir: "node/internal/integration/model", prefix: integrationPrefix},
+	{dir: wireDir + "/integrationapi", prefix: integrationPrefix},
+	{dir: wireDir + "/rehearsalapi", prefix: "Rehearsal"},
+	{dir: "odb", prefix: "Odb", onDemand: true},
+	{dir: wireDir, prefix: "Wire"},
 }
 
 // wireDir has one folder for each feature, which declares its operations.
@@ -99,9 +101,6 @@ func (g *generator) queueMessages() {
 			if s.isMessage(name) {
 				g.queue = append(g.queue, ref{src: s, name: name})
 			}
-		}
-		for _, e := range s.gives { // of other packages too
-			g.typeOf(ref{src: s, name: "Client"}, e)
 		}
 	}
 }

@@ -47,9 +47,7 @@ func newRepository(t *testing.T) (dir string, write func(path, text string)) {
 		}
 	}
 	for _, p := range packages {
-		for _, folder := range p.dirs {
-			write(folder+"/doc.go", "package empty\n")
-		}
+		write(p.dir+"/doc.go", "package empty\n")
 	}
 	for _, path := range []string{wireDir + "/op.go", wireDir + "/field.go"} {
 		text, err := os.ReadFile(filepath.Join(root, path))
@@ -99,7 +97,6 @@ type Thing struct {
 // Config is not JSON.
 type Config struct{ A int }
 `)
-	write("node/admin/client/a.go", "package client\n\ntype Thing = api.Thing\n\nconst CodeGone = api.CodeGone\n")
 	write("app/a.go", "package app\n\n// Thing is another one. */\ntype Thing struct {\n\tA int `json:\"a\"`\n}\n")
 	write("frontend/api/a.go", "package api\n\n// Page is of both.\ntype Page struct {\n\tA int `json:\"a\"`\n}\n")
 	write("odb/a.go", "package odb\n\n// Role is one.\ntype Role string\n\nconst (\n\tA Role = \"a\"\n\tB Role = \"b\"\n)\n\n// Fault is wrong.\ntype Fault struct {\n\tText string `json:\"text\"` // what\n}\n\n// Unused is not reached.\ntype Unused struct {\n\tA int `json:\"a\"`\n}\n")

@@ -16,14 +16,13 @@ import (
 // source is one package as its files declare it.
 type source struct {
 	location
-	name      string // the last of its folders
+	name      string // its folder
 	order     []string
 	types     map[string]*ast.TypeSpec
 	docs      map[string]string
 	enums     map[string][]string // values of the constants of a named text type
 	consts    []constant          // untyped constants with a text
 	custom    map[string]bool     // types that write their own JSON
-	gives     []ast.Expr          // what the methods of Client answer
 	files     []*ast.File
 	positions *token.FileSet
 }
@@ -39,17 +38,17 @@ func readAll(root string) ([]*source, error) {
 	if err != nil {
 		return nil, err
 	}
-	locations := slices.Clone(packages)
+	var unlisted []location
 	for _, f := range features {
 		dir := path.Join(wireDir, f.Name())
-		listed := slices.ContainsFunc(packages, func(l location) bool { return slices.Contains(l.dirs, dir) })
+		listed := slices.ContainsFunc(packages, func(l location) bool { return l.dir == dir })
 		if f.IsDir() && !listed {
 			prefix := strings.ToUpper(f.Name()[:1]) + strings.TrimSuffix(f.Name()[1:], "api")
-			locations = append(locations, location{dirs: []string{dir}, prefix: prefix})
+			unlisted = append(unlisted, location{dir: dir, prefix: prefix})
 		}
 	}
 	var sources []*source
-	for _, l := range locations {
+	for _, l := range slices.Concat(packages[:2], unlisted, packages[2:]) {
 		s, err := read(root, l)
 		if err != nil {
 			return nil, err
@@ -59,18 +58,13 @@ func readAll(root string) ([]*source, error) {
 	return sources, nil
 }
 
-// read parses the packages of a location as one source.
+// read parses the package of a location.
 func read(root string, l location) (*source, error) {
 	s := &source{
-		location: l, name: l.dirs[len(l.dirs)-1], positions: token.NewFileSet(),
+		location: l, name: l.dir, positions: token.NewFileSet(),
 		types: map[string]*ast.TypeSpec{}, docs: map[string]string{}, enums: map[string][]string{}, custom: map[string]bool{},
 	}
-	for _, dir := range l.dirs {
-		if err := s.parse(filepath.Join(root, filepath.FromSlash(dir))); err != nil {
-			return nil, err
-		}
-	}
-	return s, nil
+	return s, s.parse(filepath.Join(root, filepath.FromSlash(l.dir)))
 }
 
 // parse adds the declarations of the package in dir.
@@ -139,18 +133,10 @@ func (s *source) declare(d ast.Decl) {
 		if d.Recv != nil && (d.Name.Name == "MarshalJSON" || d.Name.Name == "MarshalText") {
 			s.custom[receiver(d.Recv.List[0].Type)] = true
 		}
-		if d.Recv != nil && d.Name.IsExported() && d.Type.Results != nil && receiver(d.Recv.List[0].Type) == "Client" {
-			for _, result := range d.Type.Results.List {
-				s.gives = append(s.gives, result.Type)
-			}
-		}
 	case *ast.GenDecl:
 		for _, spec := range d.Specs {
 			switch spec := spec.(type) {
 			case *ast.TypeSpec:
-				if spec.Assign.IsValid() && s.types[spec.Name.Name] != nil {
-					continue // an alias for a type that was already read
-				}
 				s.order = append(s.order, spec.Name.Name)
 				s.types[spec.Name.Name] = spec
 				doc := spec.Doc

@@ -77,7 +77,7 @@ func (g *generator) lookUp(r ref, e ast.Expr) (ref, bool) {
 // sourceIn returns the source that includes dir, or nil.
 func (g *generator) sourceIn(dir string) *source {
 	for _, s := range g.sources {
-		if slices.Contains(s.dirs, dir) {
+		if s.dir == dir {
 			return s
 		}
 	}

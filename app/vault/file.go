@@ -20,7 +20,7 @@ import (
 	"signalbox.internal/app/private"
 	"signalbox.internal/app/problem"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/odb/hostfs"
 )
 
@@ -142,7 +142,7 @@ func (f *file) locked() bool { return f.key == nil }
 
 func (f *file) unlock(passphrase string) error {
 	if err := f.decrypt(f.kdf.key(passphrase)); err != nil {
-		return problem.Refuse(http.StatusForbidden, client.CodeForbidden, "incorrect passphrase")
+		return problem.Refuse(http.StatusForbidden, adminapi.CodeForbidden, "incorrect passphrase")
 	}
 	return nil
 }

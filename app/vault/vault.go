@@ -18,7 +18,7 @@ import (
 
 	"signalbox.internal/app/problem"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 )
 
 // What each kind of vault is worth, in words for its owner.
@@ -181,7 +181,7 @@ func (v *Vault) Lock() error {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.file == nil || v.file.kind() != api.VaultPassphrase {
-		return problem.Refuse(http.StatusConflict, client.CodeConflict, "only passphrase-protected credentials can be locked; set a passphrase first")
+		return problem.Refuse(http.StatusConflict, adminapi.CodeConflict, "only passphrase-protected credentials can be locked; set a passphrase first")
 	}
 	v.file.lock()
 	return nil
@@ -244,7 +244,7 @@ func (v *Vault) mayMove(in api.SetVault) error {
 	switch in.Kind {
 	case api.VaultKeyring:
 		if !v.ringOK {
-			return problem.Refuse(http.StatusConflict, client.CodeConflict, "no system keyring is available")
+			return problem.Refuse(http.StatusConflict, adminapi.CodeConflict, "no system keyring is available")
 		}
 	case api.VaultFile:
 		if in.Passphrase != "" {

@@ -8,7 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // lastingJump is longer than a node ignores a step of its clock, so that its peers must veto the step.
@@ -26,7 +27,7 @@ func (r round) jumpClock(n *node, by, lasts time.Duration) {
 	since := time.Now()
 	r.awaitRecovery()
 	await(r.t, "the time of the last change", func() error {
-		s, err := n.admin.Status(r.t.Context())
+		s, err := n.admin.Call(r.t.Context(), statusapi.GetStatus, wire.None{})
 		if err != nil || s.LastChange == nil {
 			return errors.Join(err, errors.New("the status has no last change"))
 		}
@@ -40,8 +41,8 @@ func (r round) jumpClock(n *node, by, lasts time.Duration) {
 }
 
 func (r round) clockReported(n *node, want bool) error {
-	all, err := n.admin.Problems(r.t.Context())
-	if err == nil && slices.ContainsFunc(all, func(p client.NodeProblem) bool { return p.Kind == "clock" }) != want {
+	all, err := n.admin.List(r.t.Context(), statusapi.ListProblems, wire.None{})
+	if err == nil && slices.ContainsFunc(all, func(p statusapi.NodeProblem) bool { return p.Kind == "clock" }) != want {
 		err = fmt.Errorf("the problems are %+v", all)
 	}
 	return err

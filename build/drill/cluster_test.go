@@ -21,6 +21,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // cluster is three node processes, each in its own network namespace, and their workloads.
@@ -199,7 +202,7 @@ func (c *cluster) apply(yaml string) (revision int64) {
 // healthy succeeds if every node reports that the cluster can tolerate the loss of one.
 func (c *cluster) healthy() error {
 	for _, n := range c.nodes {
-		s, err := n.admin.Status(c.t.Context())
+		s, err := n.admin.Call(c.t.Context(), statusapi.GetStatus, wire.None{})
 		switch {
 		case err != nil:
 		case s.Nodes.Up != len(c.nodes):
@@ -244,7 +247,7 @@ func (c *cluster) awaitRecovery() {
 func (c *cluster) holder() *node {
 	c.t.Helper()
 	return c.find("the Redis holder", func(ctx context.Context) (string, error) {
-		s, err := c.nodes[0].admin.Status(ctx)
+		s, err := c.nodes[0].admin.Call(ctx, statusapi.GetStatus, wire.None{})
 		if err != nil || s.Redis == nil {
 			return "", err
 		}
@@ -256,7 +259,7 @@ func (c *cluster) holder() *node {
 func (c *cluster) leader() *node {
 	c.t.Helper()
 	return c.find("the ODB leader", func(ctx context.Context) (string, error) {
-		g, err := c.nodes[0].admin.ODBGroup(ctx)
+		g, err := c.nodes[0].admin.Call(ctx, placementapi.ShowODBGroup, wire.None{})
 		return g.Leader, err
 	})
 }

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/stateapi"
 )
 
 // scope is which processes a fault ends.
@@ -133,7 +133,7 @@ func (r round) powerCut() {
 			if _, err := n.apply(r.t.Context(), dictionary("barrier", time.Now().UnixNano()), ""); err != nil {
 				return err
 			}
-			_, err := n.admin.SetKeyValue(r.t.Context(), "barrier", client.SetKeyValue{Value: json.RawMessage("1")})
+			_, err := n.admin.Call(r.t.Context(), stateapi.PutKeyValue, stateapi.PutKeyValueInput{Key: "barrier", Body: stateapi.SetKeyValue{Value: json.RawMessage("1")}})
 			return err
 		})
 	}

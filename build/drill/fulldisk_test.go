@@ -20,7 +20,14 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -102,7 +109,7 @@ func newDiskDrill(t *testing.T, binary string, nodes int, replicated bool) *disk
 			d.fleet.TellLogs()
 		}
 	})
-	code := client.NewPackage("disk", map[string][]byte{"main.ts": []byte(`import { service } from "@signalbox/sdk";
+	code := api.NewPackage("disk", map[string][]byte{"main.ts": []byte(`import { service } from "@signalbox/sdk";
 export const forward = service({ name: "disk.forward", handle: (ctx, { n }: any) => {
   if (!ctx.conn.http("api").post("/", { json: { n } }).ok) throw new Error("the receiver is down");
 } });`)})
@@ -115,9 +122,9 @@ name: in
 spec: {method: POST, path: /in, service: disk.forward, async: true, attempts: 1000, backoff: 100ms}
 `, receiver.URL, network.Test())
 	await(t, "the configuration", func() error {
-		_, err := d.admin().Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{code}})
+		_, err := d.admin().Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{code}}))
 		if err == nil {
-			_, err = d.admin().Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "disk.yaml", Text: definitions}}})
+			_, err = d.admin().Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "disk.yaml", Text: definitions}}}))
 		}
 		return err
 	})
@@ -182,7 +189,7 @@ func (d *diskDrill) stopAtReserve() {
 	}
 	await(d.t, "advice in the status", func() error {
 		_ = d.publish(100_000) // compacting the log may have made space
-		s, err := d.admin().Status(d.t.Context())
+		s, err := d.admin().Call(d.t.Context(), statusapi.GetStatus, wire.None{})
 		if text := fmt.Sprintf("%+v", s.Health); err == nil && !strings.Contains(text, "publishing resumes automatically") {
 			err = errors.New(text)
 		}
@@ -197,11 +204,11 @@ func (d *diskDrill) stopAtReserve() {
 func (d *diskDrill) shrinkFollower() {
 	var follower string
 	await(d.t, "all replicas to join", func() error {
-		group, err := d.admin().ODBGroup(d.t.Context())
+		group, err := d.admin().Call(d.t.Context(), placementapi.ShowODBGroup, wire.None{})
 		if err != nil || group.Spare != 1 {
 			return fmt.Errorf("the group is %+v: %w", group, err)
 		}
-		follower = group.Members[slices.IndexFunc(group.Members, func(m client.ODBMember) bool { return !m.Leader })].Name
+		follower = group.Members[slices.IndexFunc(group.Members, func(m placementapi.ODBMember) bool { return !m.Leader })].Name
 		return nil
 	})
 	for _, b := range d.fleet.Boxes {
@@ -213,7 +220,7 @@ func (d *diskDrill) shrinkFollower() {
 	}
 	await(d.t, "a message", func() error { return d.publish(100) })
 	d.stopAtReserve()
-	if s, err := d.admin().Status(d.t.Context()); err != nil || s.ODBGroup.Spare != 1 {
+	if s, err := d.admin().Call(d.t.Context(), statusapi.GetStatus, wire.None{}); err != nil || s.ODBGroup.Spare != 1 {
 		d.t.Errorf("a replica has stopped: %+v, %v", s.ODBGroup, err)
 	}
 }
@@ -265,7 +272,7 @@ func (d *diskDrill) drain() {
 	started := time.Now()
 	d.receiverUp.Store(true)
 	empty := func() error {
-		all, err := d.admin().Subscriptions(d.t.Context())
+		all, err := d.admin().List(d.t.Context(), topicapi.ListSubscriptions, wire.None{})
 		if err == nil && (len(all) != 1 || all[0].Depth+all[0].DeadLetters > 0) {
 			err = fmt.Errorf("the subscriptions are %+v", all)
 		}
@@ -282,7 +289,7 @@ func (d *diskDrill) drain() {
 			d.t.Errorf("message %d was accepted and never delivered", n)
 		}
 	}
-	report, err := d.admin().CheckODB(d.t.Context())
+	report, err := d.admin().Call(d.t.Context(), placementapi.CheckODB, wire.None{})
 	must(d.t, err)
 	for _, f := range report.Findings {
 		if f.Level == odb.FindingFault && f.Check != "disk" {

@@ -14,8 +14,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 const leaseService = `
@@ -83,7 +85,7 @@ name: async
 spec: {method: POST, path: /async, async: true, service: lease.update}
 `)
 	c.loseLease(p, "topic", func(n int) error {
-		_, err := c.nodes[0].admin.Publish(t.Context(), "updates", client.Publish{Key: "k", Body: fmt.Appendf(nil, `{"n":%d}`, n)})
+		_, err := c.nodes[0].admin.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("updates", topicapi.Publish{Key: "k", Body: fmt.Appendf(nil, `{"n":%d}`, n)}))
 		return err
 	})
 	c.loseLease(p, "async", func(n int) error { return c.nodes[0].call(t.Context(), "async", map[string]int{"n": n}, nil) })
@@ -113,7 +115,7 @@ func (c *cluster) loseLease(p *slowPartner, channel string, send func(n int) err
 // consumerOf returns a function that names the node on which a call of a channel is running.
 func (c *cluster) consumerOf(channel string) func(context.Context) (string, error) {
 	return func(ctx context.Context) (string, error) {
-		all, err := c.nodes[0].admin.Consumers(ctx)
+		all, err := c.nodes[0].admin.Call(ctx, channelapi.ListConsumers, wire.None{})
 		for _, sum := range all.Channels {
 			for _, s := range sum.Nodes {
 				if s.Channel == channel && s.InFlight > 0 {

@@ -12,7 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // outcome is what a client knows about an operation.
@@ -40,7 +40,7 @@ func outcomeOf(err error) outcome {
 
 // codeOf returns the code of an error response, or "" for any other error.
 func codeOf(err error) string {
-	if p, ok := errors.AsType[*client.Problem](err); ok {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
 		return p.Code
 	}
 	return ""

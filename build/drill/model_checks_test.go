@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // verify compares what the partner has received with the inputs. No request may be under way.
@@ -171,7 +171,7 @@ func (f *feed) checkInserts(writes []write) {
 func (f *feed) unnoticedSuccesses(in *input, writes []write) (count int) {
 	last := in.articles[len(in.articles)-1].SKU
 	for _, s := range in.submissions {
-		problem, responded := errors.AsType[*client.Problem](s.err)
+		problem, responded := errors.AsType[*api.Problem](s.err)
 		lostResponse := s.err != nil && (!responded || problem.Code == "node_failed")
 		completed := slices.ContainsFunc(writes, func(w write) bool {
 			isLast := w.input == in.number && w.sku == last && w.refusal == ""

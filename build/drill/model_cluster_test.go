@@ -16,8 +16,10 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // model is a cluster with the feeds of several seeds.
@@ -108,7 +110,7 @@ func newModel(t *testing.T, first, end uint64) *model {
 
 	m.logf("deploying")
 	var connections, channels []string
-	var packages []client.Package
+	var packages []api.Package
 	for seed := first; seed < end; seed++ {
 		f := newFeed(m, seed, warehouse)
 		m.feeds = append(m.feeds, f)
@@ -131,7 +133,7 @@ func newModel(t *testing.T, first, end uint64) *model {
 func (m *model) awaitRevision(revision int64) {
 	for _, n := range m.nodes {
 		await(m.t, "the channels on "+n.Name, func() error {
-			s, err := n.admin.Status(m.ctx)
+			s, err := n.admin.Call(m.ctx, statusapi.GetStatus, wire.None{})
 			if err == nil && s.Revision < revision {
 				err = fmt.Errorf("it has revision %d, want %d", s.Revision, revision)
 			}

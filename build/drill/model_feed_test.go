@@ -12,7 +12,9 @@ import (
 	"strings"
 	"sync"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // feedKind is a seed's remainder, so that any four consecutive seeds have all kinds.
@@ -164,13 +166,13 @@ func (f *feed) generate() string {
 }
 
 // mapping returns the package that takes the price from a field.
-func (f *feed) mapping(priceField string) client.Package {
+func (f *feed) mapping(priceField string) api.Package {
 	f.files["integration.yaml"] = []byte(f.yaml(priceField))
-	return client.NewPackage(f.name, f.files)
+	return api.NewPackage(f.name, f.files)
 }
 
 func (f *feed) activeVersion() (string, error) {
-	s, err := f.model.operator.node().admin.Service(f.model.ctx, f.name+".run")
+	s, err := f.model.operator.node().admin.Call(f.model.ctx, serviceapi.ShowService, wire.Name{Name: f.name + ".run"})
 	return s.Hash, err
 }
 
@@ -180,7 +182,7 @@ func (f *feed) noteVersion() (err error) {
 }
 
 func (f *feed) deployWrongMapping() error {
-	_, err := f.model.operator.node().admin.Deploy(f.model.ctx, client.DeployRequest{Packages: []client.Package{f.mapping("cost")}})
+	_, err := f.model.operator.node().admin.Call(f.model.ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{f.mapping("cost")}}))
 	f.journal.add("deployed the wrong mapping (error: %v)", err)
 	return err
 }
@@ -190,7 +192,7 @@ func (f *feed) rollBack() error {
 	if active, err := f.activeVersion(); err != nil || active == f.version {
 		return err
 	}
-	_, err := f.model.operator.node().admin.RollbackService(f.model.ctx, f.name+".run", client.RollbackService{Hash: f.version})
+	_, err := f.model.operator.node().admin.Call(f.model.ctx, serviceapi.RollbackServiceOp, wire.WithNameAndBody(f.name+".run", serviceapi.RollbackService{Hash: f.version}))
 	f.journal.add("rolled back to the correct mapping (error: %v)", err)
 	return err
 }

@@ -8,6 +8,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 func everyItem(todoItem) bool { return true }
@@ -59,7 +62,7 @@ func (m *model) busyFeeds() (map[*feed]error, error) {
 		reasons[f] = []error{f.responded(), f.consumed()}
 	}
 	admin := m.operator.node().admin
-	queues, err := admin.Subscriptions(m.ctx)
+	queues, err := admin.List(m.ctx, topicapi.ListSubscriptions, wire.None{})
 	if err != nil {
 		return nil, err
 	}

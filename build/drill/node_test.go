@@ -13,7 +13,10 @@ import (
 	"path/filepath"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // node is a member of the cluster. Workloads may use Name, admin and the request methods;
@@ -54,7 +57,7 @@ func (n *node) call(ctx context.Context, service string, input, output any) erro
 	return send(req, output)
 }
 
-// send returns any response other than a success as a [client.Problem].
+// send returns any response other than a success as a [api.Problem].
 func send(req *http.Request, output any) error {
 	res, err := trafficClient.Do(req)
 	if err != nil {
@@ -66,7 +69,7 @@ func send(req *http.Request, output any) error {
 	case err != nil:
 		return err
 	case res.StatusCode/100 != 2:
-		p := &client.Problem{}
+		p := &api.Problem{}
 		if json.Unmarshal(body, p) != nil {
 			p.Detail = fmt.Sprintf("%s: %s", res.Status, body)
 		}
@@ -79,6 +82,6 @@ func send(req *http.Request, output any) error {
 
 // apply applies YAML definitions and returns the new revision.
 func (n *node) apply(ctx context.Context, yaml, reason string) (int64, error) {
-	applied, err := n.admin.Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "drill.yaml", Text: yaml}}, Reason: reason})
+	applied, err := n.admin.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "drill.yaml", Text: yaml}}, Reason: reason}))
 	return applied.Revision, err
 }

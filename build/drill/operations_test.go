@@ -11,7 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,7 +23,7 @@ func (c *cluster) switchRedis(definition string) {
 	c.apply(definition)
 	for _, n := range c.nodes {
 		await(c.t, n.Name+" to use the Redis server", func() error {
-			s, err := n.admin.Status(c.t.Context())
+			s, err := n.admin.Call(c.t.Context(), statusapi.GetStatus, wire.None{})
 			if err == nil && (s.Redis == nil || s.Redis.State != "up" || !strings.Contains(s.Redis.Where, c.net.ODB())) {
 				err = fmt.Errorf("state of Redis: %+v", s.Redis)
 			}
@@ -49,7 +52,7 @@ func (c *cluster) createObsoleteData() (revision int64) {
 func (c *cluster) applyRetention(obsolete int64) {
 	ctx, admin := c.t.Context(), c.nodes[0].admin
 	var before odb.Storage
-	await(c.t, "the storage report", func() (err error) { before, err = admin.Storage(ctx); return err })
+	await(c.t, "the storage report", func() (err error) { before, err = admin.Call(ctx, placementapi.ShowStorage, wire.None{}); return err })
 	keep := before.Retention
 	keep.HistoryRevisions, keep.PackageVersions = minRevisions, 1
 	await(c.t, "the retention to be set", func() error { return admin.SetRetention(ctx, keep) })
@@ -60,7 +63,7 @@ func (c *cluster) applyRetention(obsolete int64) {
 		}
 		for _, n := range c.nodes {
 			history, historyErr := readHistory(ctx, n)
-			after, storageErr := n.admin.Storage(ctx)
+			after, storageErr := n.admin.Call(ctx, placementapi.ShowStorage, wire.None{})
 			switch err := errors.Join(historyErr, storageErr); {
 			case err != nil:
 				return err
@@ -135,7 +138,7 @@ func (c *cluster) restore(file string, flags ...string) {
 	first.Env = []string{"SIGNALBOX_GOSSIP=" + host + ":7946", "SIGNALBOX_ANNOUNCE=false", "SIGNALBOX_FILE_ROOTS=" + c.files}
 	c.start(first)
 	must(c.t, c.command(first, "restored", "deliver", "--all"))
-	c.fleet.Join(c.fleet.Token(client.CreateJoinToken{Uses: 2}), c.fleet.Boxes[1:]...)
+	c.fleet.Join(c.fleet.Token(joinapi.CreateJoinToken{Uses: 2}), c.fleet.Boxes[1:]...)
 	c.start(c.others(first)...)
 	await(c.t, "the restored cluster to form", c.healthy)
 }

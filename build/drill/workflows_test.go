@@ -10,8 +10,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/odb"
 )
 
@@ -129,7 +132,7 @@ func (d orderDrill) operate() {
 
 // drain takes a node out of rotation until it has stopped running steps.
 func (d orderDrill) drain(n *node) {
-	_, err := n.admin.SetRotation(d.t.Context(), n.Name, odb.Draining)
+	_, err := n.admin.Call(d.t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody(n.Name, nodeapi.SetRotation{Rotation: odb.Draining}))
 	must(d.t, err)
 	await(d.t, n.Name+" to run no steps", func() error {
 		since := time.Now().Add(-5 * time.Second)
@@ -138,7 +141,7 @@ func (d orderDrill) drain(n *node) {
 		}
 		return d.progress(since, d.others(n)...)
 	})
-	_, err = n.admin.SetRotation(d.t.Context(), n.Name, odb.Online)
+	_, err = n.admin.Call(d.t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody(n.Name, nodeapi.SetRotation{Rotation: odb.Online}))
 	must(d.t, err)
 }
 
@@ -211,7 +214,7 @@ func TestWorkflowsWaitForEveryMember(t *testing.T) {
 	}
 	partitioned := strings.Replace(topicsChannel, "name: drill", "name: drill, partitions: 4", 1)
 	_, applyErr := c.nodes[0].apply(t.Context(), partitioned, "")
-	_, deployErr := c.nodes[0].admin.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{orderWorkflow(1)}})
+	_, deployErr := c.nodes[0].admin.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{orderWorkflow(1)}}))
 	for feature, err := range map[string]error{"partitions": applyErr, "workflow": deployErr} {
 		t.Logf("%s: %v", feature, err)
 		for _, want := range []string{feature, last.Name, "finish upgrading"} {

@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 // configWorkload writes the id of each operation into its node's dictionary and into the
@@ -43,7 +43,7 @@ func (w *configWorkload) verify(t *testing.T, c *cluster, f findings) {
 	ops := c.odbLoss.excuse(w.operations())
 	f.checkIncreasing("revision", ops)
 	for _, n := range c.nodes {
-		var history []client.Revision
+		var history []revisionapi.Revision
 		await(t, n.Name+" to serve the newest change in its history", func() (err error) {
 			if history, err = readHistory(t.Context(), n); err != nil {
 				return err
@@ -72,15 +72,15 @@ func (w *configWorkload) verify(t *testing.T, c *cluster, f findings) {
 }
 
 // changeOf returns the operation that created a revision and its dictionary; id 0 if none did.
-func changeOf(r client.Revision) (id int64, name string) {
+func changeOf(r revisionapi.Revision) (id int64, name string) {
 	fmt.Sscanf(r.Reason, changeReason, &id, &name)
 	return id, name
 }
 
 // readHistory returns all revisions, the newest first.
-func readHistory(ctx context.Context, n *node) (all []client.Revision, err error) {
-	for q := (client.HistoryQuery{Limit: 1000}); ; q.Before = all[len(all)-1].Revision {
-		page, err := n.admin.History(ctx, q)
+func readHistory(ctx context.Context, n *node) (all []revisionapi.Revision, err error) {
+	for q := (revisionapi.HistoryInput{Limit: 1000}); ; q.Before = &all[len(all)-1].Revision {
+		page, err := n.admin.Call(ctx, revisionapi.History, q)
 		all = append(all, page.Items...)
 		if err != nil || page.Next == "" {
 			return all, err
@@ -88,7 +88,7 @@ func readHistory(ctx context.Context, n *node) (all []client.Revision, err error
 	}
 }
 
-func servesNewest(ctx context.Context, n *node, history []client.Revision) error {
+func servesNewest(ctx context.Context, n *node, history []revisionapi.Revision) error {
 	checked := map[string]bool{}
 	for _, r := range history {
 		newest, name := changeOf(r)

@@ -11,7 +11,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
 )
 
 // jobsWorkload has a job that is due every second, and one that clients start. Both report
@@ -38,7 +39,7 @@ export const work = service({ name: "jobs.work", handle(ctx, input) {
 
 func (w *jobsWorkload) step(ctx context.Context, n *node) {
 	w.record(n, func(op *operation) error {
-		run, err := n.admin.RunJob(ctx, "manual", fmt.Appendf(nil, `{"id":%d}`, op.id))
+		run, err := n.admin.Call(ctx, jobapi.RunJobOp, wire.WithNameAndBody("manual", jobapi.RunJob{Payload: fmt.Appendf(nil, `{"id":%d}`, op.id)}))
 		op.key = run.ID
 		return err
 	})
@@ -53,15 +54,15 @@ func (w *jobsWorkload) progress(n *node, since time.Time) error {
 
 func (w *jobsWorkload) verify(t *testing.T, c *cluster, f findings) {
 	until := time.Now()
-	var scheduled, manual []client.Run
+	var scheduled, manual []jobapi.Run
 	await(t, "all runs to finish", func() (err error) {
-		if scheduled, err = finishedRuns(t.Context(), c.nodes[0], client.RunQuery{Job: "scheduled", To: until}); err != nil {
+		if scheduled, err = finishedRuns(t.Context(), c.nodes[0], jobapi.ListRunsInput{Job: "scheduled", To: until}); err != nil {
 			return err
 		}
 		if len(scheduled) == 0 || until.Sub(scheduled[0].Planned) > 2*time.Second {
 			return errors.New("the scheduler has not caught up")
 		}
-		manual, err = finishedRuns(t.Context(), c.nodes[0], client.RunQuery{Job: "manual", To: until})
+		manual, err = finishedRuns(t.Context(), c.nodes[0], jobapi.ListRunsInput{Job: "manual", To: until})
 		return err
 	})
 	t.Logf("%d scheduled runs", len(scheduled))
@@ -105,10 +106,10 @@ func (w *jobsWorkload) verify(t *testing.T, c *cluster, f findings) {
 }
 
 // finishedRuns returns the matching runs, the newest first, or an error if one is still active.
-func finishedRuns(ctx context.Context, n *node, q client.RunQuery) (all []client.Run, err error) {
+func finishedRuns(ctx context.Context, n *node, q jobapi.ListRunsInput) (all []jobapi.Run, err error) {
 	q.Limit = 1000
 	for {
-		page, err := n.admin.Runs(ctx, q)
+		page, err := n.admin.Call(ctx, jobapi.ListRuns, q)
 		if err != nil {
 			return nil, err
 		}
@@ -119,7 +120,7 @@ func finishedRuns(ctx context.Context, n *node, q client.RunQuery) (all []client
 		}
 		all = append(all, page.Items...)
 		if q.Before = page.Next; q.Before == "" {
-			slices.SortFunc(all, func(a, b client.Run) int { return b.Planned.Compare(a.Planned) })
+			slices.SortFunc(all, func(a, b jobapi.Run) int { return b.Planned.Compare(a.Planned) })
 			return all, nil
 		}
 	}

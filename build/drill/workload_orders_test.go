@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // ordersWorkload starts one workflow run per operation, whose steps book at the shop. It requires
@@ -40,7 +40,7 @@ const (
 func fateOf(order int64) fate { return fate(order % 13) }
 
 // orderWorkflow returns a version of the function. None can replay the history of another.
-func orderWorkflow(version int) client.Package {
+func orderWorkflow(version int) api.Package {
 	return newPackage("fulfil", fmt.Sprintf(`import { workflow } from "@signalbox/sdk";
 export const fulfil = workflow({ name: "fulfil", id: (o) => String(o.order), run(w, { order, timeout }) {
   const input = { order, version: %d };
@@ -121,10 +121,10 @@ func (w *ordersWorkload) awaitCharge(t *testing.T, n *node) {
 }
 
 // listRuns returns the runs in a state, or all, by order.
-func listRuns(ctx context.Context, n *node, state string) (map[int64]api.WorkflowRun, error) {
-	all := map[int64]api.WorkflowRun{}
-	for q := (api.WorkflowQuery{State: state, Limit: 200}); ; {
-		page, err := n.admin.WorkflowRuns(ctx, q)
+func listRuns(ctx context.Context, n *node, state string) (map[int64]workflowapi.WorkflowRun, error) {
+	all := map[int64]workflowapi.WorkflowRun{}
+	for q := (workflowapi.ListWorkflowRunsInput{State: state, Limit: 200}); ; {
+		page, err := n.admin.Call(ctx, workflowapi.ListWorkflowRuns, q)
 		for _, run := range page.Items {
 			order, _ := strconv.ParseInt(run.ID, 10, 64)
 			all[order] = run
@@ -136,20 +136,20 @@ func listRuns(ctx context.Context, n *node, state string) (map[int64]api.Workflo
 }
 
 // settle decides one step of a parked run from the shop's ledger, as an operator would.
-func (w *ordersWorkload) settle(t *testing.T, n *node, order int64, run api.WorkflowRun) (decision string) {
-	i := slices.IndexFunc(run.Pending, func(e api.WorkflowEvent) bool { return e.Status == "unknown" })
+func (w *ordersWorkload) settle(t *testing.T, n *node, order int64, run workflowapi.WorkflowRun) (decision string) {
+	i := slices.IndexFunc(run.Pending, func(e workflowapi.WorkflowEvent) bool { return e.Status == "unknown" })
 	if i < 0 || run.Step == "reserve" {
 		t.Fatalf("a run is parked without need: %+v", run)
 	}
 	step := run.Pending[i]
-	action, a := api.RunSettle, api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: run.Workflow, ID: run.ID, Version: run.Version}}, Step: step.Key}
+	action, a := workflowapi.RunSettle, workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: run.Workflow, ID: run.ID, Version: run.Version}}, Step: step.Key}
 	switch {
 	case slices.ContainsFunc(w.shop.bookings(order), func(b booking) bool { return b.Key == step.Key }):
 		decision, a.Result = "happened", json.RawMessage(strconv.Quote(step.Key))
 	case step.Kind == "step" && order%2 == 0:
 		decision, a.Fail, w.abandoned[order] = "failed", "the shop has no such booking", true
 	default:
-		decision, action = "retried", api.RunRetry
+		decision, action = "retried", workflowapi.RunRetry
 	}
 	w.parked[order] = true
 	if out, err := n.admin.ActOnWorkflowRuns(t.Context(), action, a); err != nil || !out[0].Changed {

@@ -14,7 +14,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // workload exercises one feature. To add one, write a file for it and list it in [allWorkloads].
@@ -61,7 +63,7 @@ func allWorkloads() map[string]workload {
 func (c *cluster) run(workloads map[string]workload) (resume func()) {
 	c.t.Helper()
 	c.workloads = workloads
-	var packages []client.Package
+	var packages []api.Package
 	definitions := []string{partnerConnection(c)}
 	pauses := map[string]time.Duration{}
 	for _, name := range slices.Sorted(maps.Keys(workloads)) {
@@ -86,14 +88,14 @@ func (c *cluster) run(workloads map[string]workload) (resume func()) {
 	return resume
 }
 
-func newPackage(name, code string) client.Package {
-	return client.NewPackage(name, map[string][]byte{"main.ts": []byte(`import { service, ServiceError } from "@signalbox/sdk";` + code)})
+func newPackage(name, code string) api.Package {
+	return api.NewPackage(name, map[string][]byte{"main.ts": []byte(`import { service, ServiceError } from "@signalbox/sdk";` + code)})
 }
 
-func (c *cluster) deploy(packages ...client.Package) {
+func (c *cluster) deploy(packages ...api.Package) {
 	c.t.Helper()
 	await(c.t, "the deployment", func() error {
-		_, err := c.nodes[0].admin.Deploy(c.t.Context(), client.DeployRequest{Packages: packages})
+		_, err := c.nodes[0].admin.Call(c.t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: packages}))
 		return err
 	})
 }

@@ -8,6 +8,9 @@ import (
 	"slices"
 	"testing"
 	"time"
+
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 // topicsWorkload publishes the id of each operation under one of a few keys, and a subscription
@@ -47,7 +50,7 @@ func (w *topicsWorkload) progress(n *node, since time.Time) error {
 
 func (w *topicsWorkload) verify(t *testing.T, c *cluster, f findings) {
 	await(t, "an empty backlog", func() error {
-		all, err := c.nodes[0].admin.Subscriptions(t.Context())
+		all, err := c.nodes[0].admin.List(t.Context(), topicapi.ListSubscriptions, wire.None{})
 		if err == nil && (len(all) != 1 || all[0].Depth != 0) {
 			err = fmt.Errorf("the subscriptions are %+v", all)
 		}

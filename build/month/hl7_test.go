@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // startLab starts an MLLP receiver that records "admit PATIENT RECEIVER", and returns its port.
@@ -68,7 +68,7 @@ func (s *site) admit(no string) string {
 func (s *site) rejectedAdmission() func() {
 	no := s.number()
 	s.inject("admit "+no, rejected)
-	entry, failed := s.admit(no), client.MessageQuery{Channel: "adt.queue.lab", Search: rejectionOf(no)}
+	entry, failed := s.admit(no), messageapi.MessageQuery{Channel: "adt.queue.lab", Search: rejectionOf(no)}
 	s.unresolved(failed)
 	return func() {
 		s.inject("admit "+no, none)

@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"os"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
 )
 
@@ -53,7 +53,7 @@ func (s *site) rejectedTransfer() func() {
 		s.must(json.Unmarshal(text, &failure))
 		s.inject("book "+no, none)
 		s.expect(s.booking(no))
-		s.resend(s.unresolved(client.MessageQuery{CID: failure.CID}))
+		s.resend(s.unresolved(messageapi.MessageQuery{CID: failure.CID}))
 	}
 }
 

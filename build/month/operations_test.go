@@ -11,9 +11,10 @@ import (
 	"syscall"
 	"time"
 
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // upgrade hands a node over to the site's binary.
@@ -54,13 +55,13 @@ func (s *site) expire() {
 	s.fleet.Start(s.fleet.Boxes...)
 	s.awaitCluster()
 	s.await("the retention job", func() (bool, any, error) {
-		runs, err := s.api().Runs(s.t.Context(), client.RunQuery{Own: new(true)})
-		return slices.ContainsFunc(runs.Items, func(r client.Run) bool {
+		runs, err := s.api().Call(s.t.Context(), jobapi.ListRuns, jobapi.ListRunsInput{Own: new(true)})
+		return slices.ContainsFunc(runs.Items, func(r jobapi.Run) bool {
 			return r.Job == "retention" && r.State == "done" && time.Until(r.Planned) > elapsed/2
 		}), runs, err
 	})
 	s.await("retention to delete the finished runs", func() (bool, any, error) {
-		runs, err := s.api().WorkflowRuns(s.t.Context(), api.WorkflowQuery{State: "done"})
+		runs, err := s.api().Call(s.t.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{State: "done"})
 		return len(runs.Items) == 0, runs, err
 	})
 }
@@ -96,7 +97,7 @@ func (s *site) restore(file string) {
 	first.Env = []string{"SIGNALBOX_GOSSIP=127.0.0.1:0", "SIGNALBOX_ANNOUNCE=false", "SIGNALBOX_FILE_ROOTS=" + s.share, "SIGNALBOX_DATA_FOLDER=" + s.share}
 	first.Start()
 	for _, b := range others {
-		s.fleet.Join(s.fleet.Token(client.CreateJoinToken{Uses: 1}), b)
+		s.fleet.Join(s.fleet.Token(joinapi.CreateJoinToken{Uses: 1}), b)
 	}
 	s.fleet.Start(others...)
 	s.awaitCluster()

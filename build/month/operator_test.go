@@ -6,10 +6,14 @@ import (
 	"os"
 	"slices"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/node/wire/topicapi"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // These methods use Signalbox's lists only to find what an operator acts on.
@@ -18,21 +22,21 @@ const workflow = "sales.fulfil"
 
 func (s *site) approve(no string) { s.run("workflow", "signal", workflow, no, "approved") }
 
-func (s *site) awaitRun(no string, states ...string) (run api.WorkflowRunDetail) {
+func (s *site) awaitRun(no string, states ...string) (run workflowapi.WorkflowRunDetail) {
 	s.t.Helper()
 	s.await("order "+no+" to be "+states[0], func() (_ bool, _ any, err error) {
-		run, err = s.api().WorkflowRun(s.t.Context(), workflow, no)
+		run, err = s.api().Call(s.t.Context(), workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: workflow, ID: no})
 		return slices.Contains(states, run.State), run, err
 	})
 	return run
 }
 
 // unresolved returns the ID of the only unresolved message that matches.
-func (s *site) unresolved(q client.MessageQuery) (id string) {
+func (s *site) unresolved(q messageapi.MessageQuery) (id string) {
 	s.t.Helper()
 	q.Unresolved = true
 	s.await("the unresolved message "+q.Key+q.CID+q.Channel, func() (bool, any, error) {
-		page, err := s.api().Messages(s.t.Context(), q)
+		page, err := s.api().Call(s.t.Context(), messageapi.ListMessages, q)
 		for _, m := range page.Items {
 			id = m.ID
 		}
@@ -44,7 +48,7 @@ func (s *site) unresolved(q client.MessageQuery) (id string) {
 // deadLetter finds a dead letter or rejected record by its business key.
 func (s *site) deadLetter(no string) string {
 	s.t.Helper()
-	return s.unresolved(client.MessageQuery{Key: no})
+	return s.unresolved(messageapi.MessageQuery{Key: no})
 }
 
 func (s *site) resend(id string) {
@@ -56,7 +60,7 @@ func (s *site) resend(id string) {
 func (s *site) unconfirmedWrite(no string) (key string) {
 	s.t.Helper()
 	s.await("the unconfirmed write of "+no, func() (bool, any, error) {
-		page, err := s.api().OnceRecords(s.t.Context(), client.OnceQuery{Lost: true})
+		page, err := s.api().Call(s.t.Context(), outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true})
 		for _, r := range page.Items {
 			if r.Kind == "write" && slices.ContainsFunc(r.Keys, func(k api.BusinessKey) bool { return k.Value == no }) {
 				key = r.Key
@@ -83,7 +87,7 @@ func (s *site) awaitTodo(what string, holds func([]todoapi.TodoItem) bool) []tod
 	s.t.Helper()
 	var list todoapi.TodoList
 	s.await("the to-do list to have "+what, func() (_ bool, _ any, err error) {
-		list, err = client.Call(s.t.Context(), s.api(), todoapi.ListTodo, wire.None{})
+		list, err = s.api().Call(s.t.Context(), todoapi.ListTodo, wire.None{})
 		return len(list.Incomplete) == 0 && holds(list.Items), list, err
 	})
 	return list.Items
@@ -103,8 +107,8 @@ func hasKinds(kinds ...string) func([]todoapi.TodoItem) bool {
 func (s *site) awaitIdle() {
 	s.t.Helper()
 	s.await("empty queues", func() (bool, any, error) {
-		all, err := s.api().Subscriptions(s.t.Context())
-		return !slices.ContainsFunc(all, func(q client.Subscription) bool { return q.Depth > 0 }), all, err
+		all, err := s.api().List(s.t.Context(), topicapi.ListSubscriptions, wire.None{})
+		return !slices.ContainsFunc(all, func(q topicapi.Subscription) bool { return q.Depth > 0 }), all, err
 	})
 }
 
@@ -112,7 +116,7 @@ func (s *site) awaitIdle() {
 func (s *site) awaitWaiting(channel string, want int) {
 	s.t.Helper()
 	s.await("waiting messages", func() (bool, any, error) {
-		all, err := s.api().Consumers(s.t.Context())
-		return slices.ContainsFunc(all.Channels, func(c api.ChannelSummary) bool { return c.Channel == channel && c.Waiting == want }), all, err
+		all, err := s.api().Call(s.t.Context(), channelapi.ListConsumers, wire.None{})
+		return slices.ContainsFunc(all.Channels, func(c channelapi.ChannelSummary) bool { return c.Channel == channel && c.Waiting == want }), all, err
 	})
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/rehearsalapi"
 )
@@ -16,12 +16,12 @@ import (
 func (m *month) rehearseOnMixedReleases(s *site) {
 	code, err := os.ReadFile(m.source("billing.ts"))
 	s.must(err)
-	changed := client.NewPackage("billing", map[string][]byte{"billing.ts": append(code, "// changed\n"...)})
-	r, err := client.Call(s.t.Context(), s.api(), rehearsalapi.StartRehearsal, wire.Body[rehearsalapi.Request]{Body: rehearsalapi.Request{Packages: []client.Package{changed}}})
+	changed := api.NewPackage("billing", map[string][]byte{"billing.ts": append(code, "// changed\n"...)})
+	r, err := s.api().Call(s.t.Context(), rehearsalapi.StartRehearsal, wire.WithBody(rehearsalapi.Request{Packages: []api.Package{changed}}))
 	s.must(err)
 	id := rehearsalapi.IDInput{ID: r.ID}
 	s.await("a rehearsal without the older nodes", func() (bool, any, error) {
-		r, err := client.Call(s.t.Context(), s.api(), rehearsalapi.ShowRehearsal, id)
+		r, err := s.api().Call(s.t.Context(), rehearsalapi.ShowRehearsal, id)
 		older := slices.ContainsFunc(r.Omissions, func(o rehearsalapi.Omission) bool { return strings.Contains(o.Text, "older release") })
 		return older && r.Incomplete && r.Verdict == rehearsalapi.VerdictNotRehearsed, r, err
 	})

@@ -10,7 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func (m *month) source(name string) string { return filepath.Join(m.sources, name) }
@@ -74,14 +74,14 @@ func (m *month) changeInput() {
 		s.header = header
 		entries := s.upload(header, renamed, s.number())
 		s.failedFile(renamed + ".csv")
-		id := s.unresolved(client.MessageQuery{Channel: "stock"})
+		id := s.unresolved(messageapi.MessageQuery{Channel: "stock"})
 		s.verify()
 		m.promote(s)
 		s.expect(entries...)
 		s.resend(id)
 		s.drop(missing+".csv", "SKU;Price\n"+missing+";1,25\n")
 		s.failedFile(missing + ".csv")
-		s.run("messages", "discard", s.unresolved(client.MessageQuery{Channel: "stock"}))
+		s.run("messages", "discard", s.unresolved(messageapi.MessageQuery{Channel: "stock"}))
 		s.verify()
 	}
 }

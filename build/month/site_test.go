@@ -20,6 +20,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // site is a cluster with its own partners: an ERP, a device, a laboratory, an inbox and a warehouse database.
@@ -132,7 +134,7 @@ func (s *site) awaitCluster() {
 	s.t.Helper()
 	for _, b := range s.fleet.Boxes {
 		s.await("the cluster on "+b.Name, func() (bool, any, error) {
-			st, err := b.API.Status(s.t.Context())
+			st, err := b.API.Call(s.t.Context(), statusapi.GetStatus, wire.None{})
 			return st.Nodes.Up == len(s.fleet.Boxes) && st.Level && st.ODB.State == "up" && (st.ODBGroup == nil || st.ODBGroup.Spare > 0), st, err
 		})
 	}

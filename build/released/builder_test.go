@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
@@ -49,7 +48,7 @@ func checkMirror(t *testing.T, n *nodetest.Node, v variant) {
 func awaitTodo(t *testing.T, n *nodetest.Node, kind, subject string) (item todoapi.TodoItem) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		list, err := client.Call(t.Context(), n.API, todoapi.ListTodo, wire.None{})
+		list, err := n.API.Call(t.Context(), todoapi.ListTodo, wire.None{})
 		if err != nil {
 			return err
 		}
@@ -78,8 +77,8 @@ func checkRemoval(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	removal := awaitTodo(t, n, todoapi.KindRemoval, "catalog").Removal
 	awaitRows(t, n, "SELECT COUNT(*) FROM catalog", "[[4]]")
-	decision := wire.NameAndBody[integrationapi.RemovalDecision]{Name: "catalog", Body: integrationapi.RemovalDecision{ID: removal.ID}}
-	if confirmed, err := client.Call(t.Context(), n.API, integrationapi.ConfirmRemoval, decision); err != nil || confirmed.Outcome == "failed" {
+	decision := wire.WithNameAndBody("catalog", integrationapi.RemovalDecision{ID: removal.ID})
+	if confirmed, err := n.API.Call(t.Context(), integrationapi.ConfirmRemoval, decision); err != nil || confirmed.Outcome == "failed" {
 		t.Fatalf("the confirmation returned %+v, %v", confirmed, err)
 	}
 	awaitRows(t, n, "SELECT sku, name FROM catalog", `[["A","Desk lamp"]]`)
@@ -149,6 +148,6 @@ func checkPausedBuffer(t *testing.T, n *nodetest.Node, p *partner) {
 	if early := p.take("/sensors", 0); len(early) > 0 {
 		t.Errorf("the paused integration has delivered %q", early)
 	}
-	must(t, n.API.ResumeIntegration(t.Context(), "sensors"))
+	must(t, n.API.Do(t.Context(), integrationapi.ResumeIntegration, wire.Name{Name: "sensors"}))
 	p.expect(t, "/sensors ", `{"topic":"plant/oven","value":81.5}`, `{"topic":"plant/oven","value":82.5}`, `{"topic":"plant/oven","value":83.5}`)
 }

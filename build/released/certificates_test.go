@@ -20,7 +20,6 @@ import (
 
 	"signalbox.internal/build/ownnet"
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/releasekit"
 	"signalbox.internal/node/wire"
@@ -51,7 +50,7 @@ func servedCertificate(t *testing.T, n *nodetest.Node, host string) (served *x50
 func awaitActive(t *testing.T, n *nodetest.Node, name string) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		list, err := client.Call(t.Context(), n.API, acmeapi.ListRenewals, wire.None{})
+		list, err := n.API.Call(t.Context(), acmeapi.ListRenewals, wire.None{})
 		isActive := func(r acmeapi.Renewal) bool { return r.Name == name && r.State == acmeapi.StateActive }
 		if err == nil && !slices.ContainsFunc(list.Items, isActive) {
 			return fmt.Errorf("the renewals are %+v, want %s to be active", list.Items, name)

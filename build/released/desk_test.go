@@ -8,12 +8,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/node/wire/rehearsalapi"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // The checks in this file continue the work of the packages family and desk.
@@ -21,7 +21,7 @@ import (
 // checkChildRuns approves the second child of the run f1. The first has finished, and must not pay again.
 func checkChildRuns(t *testing.T, n *nodetest.Node, v variant) {
 	t.Helper()
-	open, err := n.API.WorkflowRuns(t.Context(), api.WorkflowQuery{Workflow: "family.line", State: "open"})
+	open, err := n.API.Call(t.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{Workflow: "family.line", State: "open"})
 	if err != nil || len(open.Items) != 1 {
 		t.Fatalf("the open children are %+v, %v, want one", open.Items, err)
 	}
@@ -31,7 +31,7 @@ func checkChildRuns(t *testing.T, n *nodetest.Node, v variant) {
 		resumeRun(t, n, "family.payout", "f1")
 	}
 	awaitRun(t, n, "family.line", child, "waiting")
-	actOnRun(t, n, api.RunSignal, "family.line", child, api.WorkflowAction{Signal: "approved"})
+	actOnRun(t, n, workflowapi.RunSignal, "family.line", child, workflowapi.WorkflowAction{Signal: "approved"})
 	const steps = `["pay A","pay B","close f1"]`
 	awaitResult(t, n, "family.payout", "f1", steps)
 	awaitKey(t, n, "family:done", steps)
@@ -46,7 +46,7 @@ func checkToolCall(t *testing.T, n *nodetest.Node) {
 			Content: fmt.Appendf(nil, `{"text":"no toner","request_id":%q}`, call[0]),
 			Headers: map[string]string{"X-Keep": "key-0123456789abcdef"},
 		}
-		sent, err := client.Call(t.Context(), n.API, channelapi.SendMessage, wire.NameAndBody[channelapi.ChannelMessage]{Name: "keep.agents", Body: message})
+		sent, err := n.API.Call(t.Context(), channelapi.SendMessage, wire.WithNameAndBody("keep.agents", message))
 		if err != nil || sent.Tool == nil || sent.Tool.Text != call[1] {
 			t.Errorf("the call %s returned %s, %v, want %s", call[0], sent.Response, err, call[1])
 		}
@@ -83,12 +83,12 @@ func checkRehearsal(t *testing.T, n *nodetest.Node, release string) {
 	t.Helper()
 	files := readTree(t, release, "testdata", "desk")
 	files["desk.ts"] = bytes.Replace(files["desk.ts"], []byte("* 5"), []byte("* (order.quantity > 10 ? 4 : 5)"), 1)
-	request := rehearsalapi.Request{Packages: []client.Package{client.NewPackage("desk", files)}}
-	r, err := client.Call(t.Context(), n.API, rehearsalapi.StartRehearsal, wire.Body[rehearsalapi.Request]{Body: request})
+	request := rehearsalapi.Request{Packages: []api.Package{api.NewPackage("desk", files)}}
+	r, err := n.API.Call(t.Context(), rehearsalapi.StartRehearsal, wire.WithBody(request))
 	must(t, err)
 	id := rehearsalapi.IDInput{ID: r.ID}
 	testkit.Eventually(t, "the rehearsal has finished", func() bool {
-		r, err = client.Call(t.Context(), n.API, rehearsalapi.ShowRehearsal, id)
+		r, err = n.API.Call(t.Context(), rehearsalapi.ShowRehearsal, id)
 		return err == nil && r.State == rehearsalapi.Finished
 	})
 	if r.Counts != (rehearsalapi.Counts{Equal: 2, Different: 1}) || len(r.Differences) != 1 {

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/node/wire/todoapi"
 )
 
@@ -16,7 +16,7 @@ func awaitGeneratedCode(t *testing.T, n *nodetest.Node, want bool, names ...stri
 	t.Helper()
 	for _, name := range names {
 		testkit.Succeeds(t, func() error {
-			source, err := n.API.Source(t.Context(), name+".run", "")
+			source, err := n.API.Call(t.Context(), serviceapi.ShowSource, serviceapi.ShowSourceInput{Name: name + ".run"})
 			if got := len(source.Generated) > 0; err == nil && got != want {
 				return fmt.Errorf("%s runs other code than its stored one: %t, want %t", name, got, want)
 			}
@@ -39,6 +39,6 @@ func checkEffectiveCode(t *testing.T, n *nodetest.Node, v variant) {
 	if item := awaitTodo(t, n, todoapi.KindSetting, "stock.run"); item.Reason != todoapi.SettingEmptyRetains {
 		t.Errorf("the item of the upsert is %+v", item)
 	}
-	_, err := client.Call(t.Context(), n.API, definitionapi.ReviewSetting, definitionapi.ReviewSettingInput{Kind: "service", Name: "stock.run"})
+	_, err := n.API.Call(t.Context(), definitionapi.ReviewSetting, definitionapi.ReviewSettingInput{Kind: "service", Name: "stock.run"})
 	must(t, err)
 }

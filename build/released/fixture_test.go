@@ -28,6 +28,7 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/tests/releasekit"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 // firstRelease has no replicated ODB, jobs, messages, shared state or Go API baseline. Every
@@ -95,9 +96,9 @@ func readTree(t *testing.T, path ...string) map[string][]byte {
 }
 
 // history returns the revisions of a release, the newest first.
-func history(t *testing.T, release string) []client.Revision {
+func history(t *testing.T, release string) []revisionapi.Revision {
 	t.Helper()
-	var revisions []client.Revision
+	var revisions []revisionapi.Revision
 	if err := json.Unmarshal(readFile(t, release, "history.json"), &revisions); err != nil || len(revisions) == 0 {
 		t.Fatalf("history.json has %d revisions: %v", len(revisions), err)
 	}

@@ -13,10 +13,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/stateapi"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // The checks in this file continue the work that the package flow left unfinished. Its services
@@ -25,13 +28,13 @@ import (
 // markFixed removes the cause of the released failures.
 func markFixed(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	_, err := n.API.SetKeyValue(t.Context(), "keep:fixed", client.SetKeyValue{Value: json.RawMessage("true")})
+	_, err := n.API.Call(t.Context(), stateapi.PutKeyValue, stateapi.PutKeyValueInput{Key: "keep:fixed", Body: stateapi.SetKeyValue{Value: json.RawMessage("true")}})
 	must(t, err)
 }
 
-func actOnRun(t *testing.T, n *nodetest.Node, action, workflow, id string, in api.WorkflowAction) {
+func actOnRun(t *testing.T, n *nodetest.Node, action, workflow, id string, in workflowapi.WorkflowAction) {
 	t.Helper()
-	in.Runs = []api.WorkflowRunRef{{Workflow: workflow, ID: id}}
+	in.Runs = []workflowapi.WorkflowRunRef{{Workflow: workflow, ID: id}}
 	outcomes, err := n.API.ActOnWorkflowRuns(t.Context(), action, in)
 	if err != nil || len(outcomes) != 1 || !outcomes[0].Changed {
 		t.Fatalf("%s of run %s returned %+v, %v", action, id, outcomes, err)
@@ -39,10 +42,10 @@ func actOnRun(t *testing.T, n *nodetest.Node, action, workflow, id string, in ap
 }
 
 // awaitRun waits until a run has a state, and returns the run.
-func awaitRun(t *testing.T, n *nodetest.Node, workflow, id, state string) (run api.WorkflowRunDetail) {
+func awaitRun(t *testing.T, n *nodetest.Node, workflow, id, state string) (run workflowapi.WorkflowRunDetail) {
 	t.Helper()
 	testkit.Succeeds(t, func() (err error) {
-		run, err = n.API.WorkflowRun(t.Context(), workflow, id)
+		run, err = n.API.Call(t.Context(), workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: workflow, ID: id})
 		if err == nil && run.State != state {
 			return fmt.Errorf("run %s is %+v, want %s", id, run.WorkflowRun, state)
 		}
@@ -71,7 +74,7 @@ func resumeRuns(t *testing.T, n *nodetest.Node) {
 func resumeRun(t *testing.T, n *nodetest.Node, workflow, id string) {
 	t.Helper()
 	awaitRun(t, n, workflow, id, "paused")
-	actOnRun(t, n, api.RunResume, workflow, id, api.WorkflowAction{Confirm: new(false)})
+	actOnRun(t, n, workflowapi.RunResume, workflow, id, workflowapi.WorkflowAction{Confirm: new(false)})
 }
 
 // checkFinishedRun reads the run that was done, and that expires.
@@ -85,15 +88,15 @@ func checkFinishedRun(t *testing.T, n *nodetest.Node) {
 func checkWorkflows(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	markFixed(t, n)
-	for id, reason := range map[string]string{"p1": api.ParkedStepFailed, "u1": api.ParkedUnknown} {
+	for id, reason := range map[string]string{"p1": workflowapi.ParkedStepFailed, "u1": workflowapi.ParkedUnknown} {
 		if run := awaitRun(t, n, "flow.order", id, "parked"); run.Reason != reason || run.Step != "charge" {
 			t.Errorf("run %s is %+v, want %s at the step charge", id, run.WorkflowRun, reason)
 		}
 	}
-	actOnRun(t, n, api.RunSignal, "flow.order", "w1", api.WorkflowAction{Signal: "approved", Data: json.RawMessage(`"late"`)})
-	actOnRun(t, n, api.RunSignal, "flow.order", "w2", api.WorkflowAction{Signal: "rejected"})
-	actOnRun(t, n, api.RunSignal, "flowpy.order", "y1", api.WorkflowAction{Signal: "approved"})
-	actOnRun(t, n, api.RunRetry, "flow.order", "p1", api.WorkflowAction{})
+	actOnRun(t, n, workflowapi.RunSignal, "flow.order", "w1", workflowapi.WorkflowAction{Signal: "approved", Data: json.RawMessage(`"late"`)})
+	actOnRun(t, n, workflowapi.RunSignal, "flow.order", "w2", workflowapi.WorkflowAction{Signal: "rejected"})
+	actOnRun(t, n, workflowapi.RunSignal, "flowpy.order", "y1", workflowapi.WorkflowAction{Signal: "approved"})
+	actOnRun(t, n, workflowapi.RunRetry, "flow.order", "p1", workflowapi.WorkflowAction{})
 	settle(t, n, "flow.step", `"settled"`)
 
 	awaitResult(t, n, "flow.order", "w1", `{"held":"reserve w1","paid":"charge w1","note":"late"}`)
@@ -114,12 +117,12 @@ func checkWorkflows(t *testing.T, n *nodetest.Node) {
 // settle records that the operation of a service with an unknown outcome has happened.
 func settle(t *testing.T, n *nodetest.Node, service, result string) {
 	t.Helper()
-	lost, err := n.API.OnceRecords(t.Context(), client.OnceQuery{Lost: true, Service: service})
+	lost, err := n.API.Call(t.Context(), outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true, Service: service})
 	if err != nil || len(lost.Items) != 1 {
 		t.Fatalf("the unknown outcomes of %s are %+v, %v, want one", service, lost.Items, err)
 	}
-	decided, err := n.API.SettleOnce(t.Context(), client.OnceDecision{Key: lost.Items[0].Key, Result: json.RawMessage(result)})
-	if err != nil || slices.ContainsFunc(kittest.SendRestored(t, n.API, decided.Resent), func(r client.Resent) bool { return r.Outcome != "done" }) {
+	decided, err := n.API.Call(t.Context(), outcomeapi.SettleOnce, wire.WithBody(outcomeapi.OnceDecision{Key: lost.Items[0].Key, Result: json.RawMessage(result)}))
+	if err != nil || slices.ContainsFunc(kittest.SendRestored(t, n.API, decided.Resent), func(r messageapi.Resent) bool { return r.Outcome != "done" }) {
 		t.Fatalf("settling the outcome of %s returned %+v, %v", service, decided, err)
 	}
 }

@@ -11,27 +11,23 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
-// integrationStatus is the part of an integration's status that the tests read.
-type integrationStatus struct {
-	State string
-	Total struct{ Read, Written, Skipped, Rejected int }
-}
-
-func stockStatus(t *testing.T, n *nodetest.Node) (status integrationStatus) {
+func stockStatus(t *testing.T, n *nodetest.Node) integrationapi.Summary {
 	t.Helper()
-	must(t, n.API.Integration(t.Context(), "stock", &status))
-	return status
+	return kittest.Must(n.API.Call(t.Context(), integrationapi.ShowIntegration, wire.Name{Name: "stock"}))(t)
 }
 
 // checkIntegration corrects the rejected record of the integration stock, and gives it another file.
 func checkIntegration(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	if got := fmt.Sprint(stockStatus(t, n).Total); got != "{3 1 1 1}" {
-		t.Errorf("the counts of records read, written, skipped and rejected are %s, want {3 1 1 1}", got)
+	if got := stockStatus(t, n).Total; got != (integrationapi.Counts{Read: 3, Written: 1, Skipped: 1, Rejected: 1}) {
+		t.Errorf("the counts of records read, written, skipped and rejected are %+v, want {3 1 1 1}", got)
 	}
 	correctRecords(t, n, "stock.run", 1, `"many"`, `"4"`)
 	deliverFile(t, filepath.Join(n.Dir, "files", "stock"), "more.csv", "SKU;Qty;Price\nC-3;2;1,75\nTotal;2;0\n")
@@ -43,7 +39,7 @@ func checkIntegration(t *testing.T, n *nodetest.Node) {
 // rejectedRecords returns the IDs of an integration's unresolved messages, and expects their number.
 func rejectedRecords(t *testing.T, n *nodetest.Node, service string, want int) (ids []string) {
 	t.Helper()
-	rejected, err := n.API.Messages(t.Context(), client.MessageQuery{Service: service, Unresolved: true})
+	rejected, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Service: service, Unresolved: true})
 	if err != nil || len(rejected.Items) != want {
 		t.Fatalf("the rejected records of %s are %+v, %v, want %d", service, rejected.Items, err, want)
 	}
@@ -57,14 +53,14 @@ func rejectedRecords(t *testing.T, n *nodetest.Node, service string, want int) (
 func correctRecords(t *testing.T, n *nodetest.Node, service string, count int, invalid, valid string) {
 	t.Helper()
 	for _, id := range rejectedRecords(t, n, service, count) {
-		original, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{id}, Edit: true, DryRun: true})
+		original, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{id}, Edit: true, DryRun: true}))
 		if err != nil || len(original.Items) != 1 || original.Items[0].Editable == nil {
 			t.Fatalf("the editable input is %+v, %v", original.Items, err)
 		}
 		corrected := strings.Replace(original.Items[0].Editable.Text, invalid, valid, 1)
-		resent, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{id}, Input: &corrected, Key: "first"})
+		resent, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{id}, Input: &corrected, Key: "first"}))
 		if err == nil && len(resent.Items) == 1 && resent.Items[0].Restored && n.Name == restoredNode {
-			resent, err = n.API.Resend(t.Context(), client.Resend{IDs: []string{id}, Input: &corrected, OverwriteNewer: true})
+			resent, err = n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{id}, Input: &corrected, OverwriteNewer: true}))
 		}
 		if err != nil || len(resent.Items) != 1 || resent.Items[0].Outcome != "done" {
 			t.Fatalf("the correction returned %+v, %v", resent.Items, err)

@@ -8,9 +8,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/node/wire/todoapi"
 )
 
@@ -64,15 +67,15 @@ func prepareWithoutScheduler(t *testing.T, v variant, dir string, prepare func(*
 // one of the two recipients of N3.
 func checkMails(t *testing.T, n *nodetest.Node, p *partner, v variant) {
 	t.Helper()
-	unknown, err := n.API.OnceRecords(t.Context(), client.OnceQuery{Lost: true, Service: "notices.run"})
+	unknown, err := n.API.Call(t.Context(), outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true, Service: "notices.run"})
 	if err != nil || len(unknown.Items) != 2 {
 		t.Fatalf("the unknown outcomes are %+v, %v, want two", unknown.Items, err)
 	}
-	slices.SortFunc(unknown.Items, func(a, b client.OnceRecord) int { return a.At.Compare(b.At) })
-	decided, err := n.API.SettleOnce(t.Context(), client.OnceDecision{Key: unknown.Items[0].Key})
+	slices.SortFunc(unknown.Items, func(a, b outcomeapi.OnceRecord) int { return a.At.Compare(b.At) })
+	decided, err := n.API.Call(t.Context(), outcomeapi.SettleOnce, wire.WithBody(outcomeapi.OnceDecision{Key: unknown.Items[0].Key}))
 	must(t, err)
 	kittest.SendRestored(t, n.API, decided.Resent)
-	decided, err = n.API.ReleaseOnce(t.Context(), client.OnceDecision{Key: unknown.Items[1].Key})
+	decided, err = n.API.Call(t.Context(), outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: unknown.Items[1].Key}))
 	must(t, err)
 	kittest.SendRestored(t, n.API, decided.Resent)
 	resent := p.expect(t, "mail ", "Notice N4 to dan@example.com,desk@example.com")[0]
@@ -80,7 +83,7 @@ func checkMails(t *testing.T, n *nodetest.Node, p *partner, v variant) {
 		t.Errorf("the resent mail is %q, want %q", resent, first)
 	}
 
-	_, err = n.API.Resend(t.Context(), client.Resend{IDs: rejectedRecords(t, n, "notices.run", 1), OverwriteNewer: v.file == backupFile})
+	_, err = n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: rejectedRecords(t, n, "notices.run", 1), OverwriteNewer: v.file == backupFile}))
 	must(t, err)
 	p.expect(t, "mail ", "Notice N3 to late@example.com")
 	rejectedRecords(t, n, "notices.run", 0)
@@ -90,7 +93,7 @@ func checkMails(t *testing.T, n *nodetest.Node, p *partner, v variant) {
 func awaitJobRun(t *testing.T, n *nodetest.Node, job, state string) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		runs, err := n.API.Runs(t.Context(), client.RunQuery{Job: job})
+		runs, err := n.API.Call(t.Context(), jobapi.ListRuns, jobapi.ListRunsInput{Job: job})
 		if err == nil && (len(runs.Items) != 1 || runs.Items[0].State != state) {
 			return fmt.Errorf("the runs of %s are %+v, want one that is %s", job, runs.Items, state)
 		}

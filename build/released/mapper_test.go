@@ -13,15 +13,18 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // mapperSample is a file in a release's mapper folder: what the mapper generated, and a message for it.
 type mapperSample struct {
 	Input       string            `json:"input"`
 	Definitions []json.RawMessage `json:"definitions"`
-	Package     client.Package    `json:"package"`
+	Package     api.Package       `json:"package"`
 }
 
 // TestMapperPackages deploys the packages of each released mapper, and checks what their targets receive.
@@ -62,15 +65,15 @@ func deploySample(t *testing.T, n *nodetest.Node, file string) string {
 	t.Helper()
 	var sample mapperSample
 	must(t, json.Unmarshal(readFile(t, file), &sample))
-	report, err := n.API.Test(t.Context(), client.TestRequest{Package: sample.Package, TimeoutMS: 30_000})
+	report, err := n.API.Call(t.Context(), serviceapi.TestPackage, wire.WithBody(serviceapi.TestRequest{Package: sample.Package, TimeoutMS: 30_000}))
 	if err != nil || !report.OK || report.Passed == 0 {
 		t.Errorf("%s: the generated tests report %+v, %v", file, report, err)
 	}
-	request := client.ApplyRequest{Packages: []client.Package{sample.Package}}
+	request := projectapi.ApplyRequest{Packages: []api.Package{sample.Package}}
 	for _, definition := range sample.Definitions {
-		request.Documents = append(request.Documents, client.Document{Name: file, Text: string(definition)})
+		request.Documents = append(request.Documents, projectapi.Document{Name: file, Text: string(definition)})
 	}
-	if _, err := n.API.Apply(t.Context(), request); err != nil {
+	if _, err := n.API.Call(t.Context(), projectapi.Apply, wire.WithBody(request)); err != nil {
 		t.Fatalf("apply %s: %v", file, err)
 	}
 	return sample.Input

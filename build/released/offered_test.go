@@ -15,6 +15,8 @@ import (
 
 	"signalbox.internal/node/cli"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // lines returns the lines of a release's file.
@@ -67,7 +69,7 @@ func TestCommands(t *testing.T) {
 func TestKindsAndRoutes(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
-	openAPI, err := n.API.OpenAPI(t.Context())
+	openAPI, err := n.API.Fetch(t.Context(), statusapi.OpenAPI, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}

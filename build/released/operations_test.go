@@ -16,10 +16,16 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/releasekit"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 // checkVault uses the released variables, PGP key and second factor.
@@ -33,16 +39,16 @@ func checkVault(t *testing.T, n *nodetest.Node, release string) {
 	key, err := base32.StdEncoding.DecodeString(lines(t, release, "totp-key.txt")[0])
 	must(t, err)
 	anonymous := adminClient(t, n, "", releaseDate(t, release))
-	in := client.SignIn{Account: "totp", Password: "correct horse battery", Token: true}
-	_, err = anonymous.SignIn(t.Context(), in)
-	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Code != api.CodeSecondFactor {
+	in := signinapi.SignIn{Account: "totp", Password: "correct horse battery", Token: true}
+	_, err = anonymous.Call(t.Context(), signinapi.SignInOp, wire.WithBody(in))
+	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Code != api.CodeSecondFactor {
 		t.Errorf("sign in without a code: %v, want %s", err, api.CodeSecondFactor)
 	}
 	n.Apply("kind: variable\nname: tick\nspec: {value: 1}") // its revision shows the node's time
-	revisions, err := n.API.History(t.Context(), client.HistoryQuery{})
+	revisions, err := n.API.Call(t.Context(), revisionapi.History, revisionapi.HistoryInput{})
 	must(t, err)
 	in.Code = releasekit.SecondFactorCode(key, revisions.Items[0].At)
-	if me, err := anonymous.SignIn(t.Context(), in); err != nil || me.Role != "support" {
+	if me, err := anonymous.Call(t.Context(), signinapi.SignInOp, wire.WithBody(in)); err != nil || me.Role != "support" {
 		t.Errorf("sign in with a code: role %q, %v, want support", me.Role, err)
 	}
 }
@@ -51,7 +57,7 @@ func checkVault(t *testing.T, n *nodetest.Node, release string) {
 func checkBusinessKey(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	for key, want := range map[string]int{"order=A-4713": 1, "order=A-471": 0} {
-		found, err := n.API.Messages(t.Context(), client.MessageQuery{Key: key})
+		found, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Key: key})
 		if err != nil || len(found.Items) != want {
 			t.Errorf("the messages with %s are %+v, %v, want %d", key, found.Items, err, want)
 		}
@@ -61,7 +67,7 @@ func checkBusinessKey(t *testing.T, n *nodetest.Node) {
 // checkScheduledBackup lists and decrypts the file of the released schedule.
 func checkScheduledBackup(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	files, err := n.API.BackupFiles(t.Context(), "keep-yearly")
+	files, err := n.API.List(t.Context(), backupapi.ListBackupFiles, wire.Name{Name: "keep-yearly"})
 	if err != nil || len(files) != 1 || files[0].Unverified {
 		t.Fatalf("the backup files are %+v, %v, want a verified one", files, err)
 	}
@@ -75,10 +81,10 @@ func checkScheduledBackup(t *testing.T, n *nodetest.Node) {
 // checkNewBackup runs the released schedule, which adds a file.
 func checkNewBackup(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	_, err := n.API.RunBackup(t.Context(), "keep-yearly")
+	_, err := n.API.Call(t.Context(), backupapi.RunBackup, wire.Name{Name: "keep-yearly"})
 	must(t, err)
 	testkit.Succeeds(t, func() error {
-		files, err := n.API.BackupFiles(t.Context(), "keep-yearly")
+		files, err := n.API.List(t.Context(), backupapi.ListBackupFiles, wire.Name{Name: "keep-yearly"})
 		if err == nil && (len(files) != 2 || files[0].Unverified) {
 			return fmt.Errorf("the backup files are %+v, want two verified ones", files)
 		}
@@ -90,7 +96,7 @@ func checkNewBackup(t *testing.T, n *nodetest.Node) {
 func enable(t *testing.T, n *nodetest.Node, kind, name string, replacements ...string) (disable func()) {
 	t.Helper()
 	update := func(change func(string) string) string {
-		d, err := n.API.Definition(t.Context(), kind, name)
+		d, err := n.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: kind, Name: name})
 		must(t, err)
 		before := string(d.Spec)
 		d.Spec = json.RawMessage(change(before))
@@ -135,7 +141,7 @@ func checkModbus(t *testing.T, n *nodetest.Node) {
 	})
 	defer enable(t, n, "outgoing", "keep.plc", "18305", strconv.Itoa(port))()
 	testkit.Succeeds(t, func() error {
-		ping, err := n.API.Ping(t.Context(), "keep.plc")
+		ping, err := n.API.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "keep.plc"})
 		if err == nil && !ping.OK {
 			return fmt.Errorf("the ping returned %+v", ping)
 		}

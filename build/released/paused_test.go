@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/pauseapi"
+	"signalbox.internal/node/wire/stateapi"
 )
 
 // TestPausedCluster opens a cluster that a release has restored paused, and that cluster's backup. An operator
@@ -41,7 +43,7 @@ func TestPausedCluster(t *testing.T) {
 func checkPause(t *testing.T, n *nodetest.Node, wantResumed ...string) {
 	t.Helper()
 	awaitRedis(t, n)
-	pause, err := n.API.ClusterPause(t.Context())
+	pause, err := n.API.Call(t.Context(), pauseapi.GetPause, wire.None{})
 	if err != nil || !pause.Paused || !strings.Contains(pause.Reason, "restored from the backup") {
 		t.Fatalf("the pause is %+v, %v", pause, err)
 	}
@@ -62,17 +64,17 @@ func checkResume(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	enable(t, n, "channel", "keep.waiting")
 	testkit.Succeeds(t, func() error {
-		consumers, err := n.API.Consumers(t.Context())
-		isHeld := func(c api.ChannelSummary) bool { return c.Channel == "keep.waiting" && c.State == "paused" }
+		consumers, err := n.API.Call(t.Context(), channelapi.ListConsumers, wire.None{})
+		isHeld := func(c channelapi.ChannelSummary) bool { return c.Channel == "keep.waiting" && c.State == "paused" }
 		if err == nil && !slices.ContainsFunc(consumers.Channels, isHeld) {
 			return fmt.Errorf("the channels are %+v, want keep.waiting to be paused", consumers.Channels)
 		}
 		return err
 	})
-	if got, err := n.API.KeyValue(t.Context(), "queue:keep.waiting"); err == nil {
+	if got, err := n.API.Call(t.Context(), stateapi.ShowKeyValue, stateapi.Key{Key: "queue:keep.waiting"}); err == nil {
 		t.Errorf("the paused cluster has delivered %s", got.Value)
 	}
-	_, err := n.API.ResumeCluster(t.Context(), client.ResumeCluster{All: true})
+	_, err := n.API.Call(t.Context(), pauseapi.ResumeClusterOp, wire.WithBody(pauseapi.ResumeCluster{All: true}))
 	must(t, err)
 	awaitKey(t, n, "queue:keep.waiting", "[1,2,3]")
 	if got := stockStatus(t, n).State; got != "paused" {

@@ -8,9 +8,11 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 // promotedProject returns a temporary copy of the project that the release has promoted.
@@ -24,7 +26,7 @@ func promotedProject(t *testing.T, release string) string {
 // checkHotfix expects the hotfix as the only drift from the released origins.
 func checkHotfix(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	drift, err := n.API.Drift(t.Context())
+	drift, err := n.API.Call(t.Context(), promotionapi.GetDrift, wire.None{})
 	if err != nil || len(drift.Promotions) != 1 || len(drift.Items) != 1 {
 		t.Fatalf("the drift is %+v, %v, want one promotion and one item", drift, err)
 	}
@@ -39,21 +41,21 @@ func checkPromotion(t *testing.T, n *nodetest.Node, release string) {
 	t.Helper()
 	checkHotfix(t, n)
 	dir := promotedProject(t, release)
-	request := client.MergeRequest{
-		Packages:  []client.Package{client.NewPackage("shop", readTree(t, dir, "packages", "shop"))},
-		Documents: []client.Document{{Name: "echo.yaml", Text: "{kind: channel, name: shop.echo, spec: {path: /shop/echo, service: signalbox.echo}}"}},
+	request := promotionapi.MergeRequest{
+		Packages:  []api.Package{api.NewPackage("shop", readTree(t, dir, "packages", "shop"))},
+		Documents: []projectapi.Document{{Name: "echo.yaml", Text: "{kind: channel, name: shop.echo, spec: {path: /shop/echo, service: signalbox.echo}}"}},
 	}
 	must(t, json.Unmarshal(readFile(t, dir, ".signalbox-source"), &request.Source))
 	for name, text := range readTree(t, dir, "definitions") {
-		request.Documents = append(request.Documents, client.Document{Name: name, Text: string(text)})
+		request.Documents = append(request.Documents, projectapi.Document{Name: name, Text: string(text)})
 	}
-	merged, err := n.API.Merge(t.Context(), request)
+	merged, err := n.API.Call(t.Context(), promotionapi.MergeOp, wire.WithBody(request))
 	if err != nil || !merged.Applied || len(merged.Changes) != 1 {
 		t.Fatalf("the merge returned %+v, %v, want one change", merged, err)
 	}
 	checkHotfix(t, n)
-	verification, err := n.API.Verify(t.Context(), api.VerifyRequest{})
-	isEarlier := func(item api.VerifiedCalls) bool { return item.Name == "shop.status" }
+	verification, err := n.API.Call(t.Context(), promotionapi.VerifyRevision, wire.WithBody(promotionapi.VerifyRequest{}))
+	isEarlier := func(item promotionapi.VerifiedCalls) bool { return item.Name == "shop.status" }
 	if err != nil || len(verification.Items) == 0 || slices.ContainsFunc(verification.Items, isEarlier) {
 		t.Errorf("the verification is %+v, %v, want only the new channel", verification, err)
 	}

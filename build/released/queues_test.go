@@ -10,8 +10,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/stateapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 // hasPackage reports whether a release has the sources of this package in its testdata.
@@ -23,7 +27,7 @@ func hasPackage(release, name string) bool {
 func awaitKey(t *testing.T, n *nodetest.Node, key, want string) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		got, err := n.API.KeyValue(t.Context(), key)
+		got, err := n.API.Call(t.Context(), stateapi.ShowKeyValue, stateapi.Key{Key: key})
 		if err == nil && string(got.Value) != want {
 			return fmt.Errorf("%s is %s, want %s", key, got.Value, want)
 		}
@@ -36,18 +40,18 @@ func checkQueues(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	disable := enable(t, n, "channel", "keep.waiting")
 	awaitKey(t, n, "queue:keep.waiting", "[1,2,3]")
-	if _, err := n.API.Publish(t.Context(), "keep-orders", client.Publish{Body: json.RawMessage(`{"n":4}`)}); err != nil {
+	if _, err := n.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("keep-orders", topicapi.Publish{Body: json.RawMessage(`{"n":4}`)})); err != nil {
 		t.Fatal(err)
 	}
 	awaitKey(t, n, "queue:keep.waiting", "[1,2,3,4]")
 	disable()
 
 	markFixed(t, n)
-	dead, err := n.API.Messages(t.Context(), client.MessageQuery{Channel: "keep.dead", Unresolved: true})
+	dead, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: "keep.dead", Unresolved: true})
 	if err != nil || len(dead.Items) != 1 {
 		t.Fatalf("the dead letters are %+v, %v, want one", dead.Items, err)
 	}
-	resent, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{dead.Items[0].ID}, OverwriteNewer: n.Name == restoredNode})
+	resent, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{dead.Items[0].ID}, OverwriteNewer: n.Name == restoredNode}))
 	if err != nil || len(resent.Items) != 1 || resent.Items[0].Outcome != "done" {
 		t.Errorf("resend returned %+v, %v", resent.Items, err)
 	}
@@ -63,7 +67,7 @@ func checkPosition(t *testing.T, n *nodetest.Node) {
 func checkMute(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		alerts, err := n.API.Alerts(t.Context())
+		alerts, err := n.API.Call(t.Context(), alertapi.ListAlerts, wire.None{})
 		if err == nil && len(alerts.Mutes) != 1 {
 			return fmt.Errorf("the mutes are %+v, want one", alerts.Mutes)
 		}

@@ -10,9 +10,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // The forms in which a fixture is stored.
@@ -127,7 +131,7 @@ func copySources(t *testing.T, fixture, name string) string {
 // regenerate replaces released integrations and their definitions with the output of today's generator.
 func regenerate(t *testing.T, n *nodetest.Node, fixture string, names ...string) {
 	t.Helper()
-	var packages []client.Package
+	var packages []api.Package
 	var definitions []string
 	for _, name := range names {
 		dir := copySources(t, fixture, name)
@@ -137,7 +141,7 @@ func regenerate(t *testing.T, n *nodetest.Node, fixture string, names ...string)
 		packages = append(packages, newVersion(name, readTree(t, dir)))
 		definitions = append(definitions, string(readFile(t, dir, "definitions.yaml")))
 	}
-	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: packages}); err != nil {
+	if _, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: packages})); err != nil {
 		t.Fatalf("deploy the generated packages: %v", err)
 	}
 	n.Apply(strings.Join(definitions, "\n---\n"))
@@ -146,7 +150,7 @@ func regenerate(t *testing.T, n *nodetest.Node, fixture string, names ...string)
 // update sets fields of a definition, and waits until the node has applied them.
 func update(t *testing.T, n *nodetest.Node, kind, name string, fields object) {
 	t.Helper()
-	d, err := n.API.Definition(t.Context(), kind, name)
+	d, err := n.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: kind, Name: name})
 	must(t, err)
 	spec := parse(t, string(d.Spec))
 	mergeInto(spec, fields)
@@ -170,7 +174,7 @@ func mergeInto(spec, fields object) {
 func awaitLatestRevision(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		status, err := n.API.Status(t.Context())
+		status, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err == nil && !status.Level {
 			return fmt.Errorf("the node has not applied revision %d", status.Revision)
 		}
@@ -181,19 +185,19 @@ func awaitLatestRevision(t *testing.T, n *nodetest.Node) {
 // stalledChannels report a problem until their samples are continued.
 var stalledChannels = []string{"adt.queue.lab", "catalog", "ledger"}
 
-func isStalledChannel(p client.NodeProblem) bool {
+func isStalledChannel(p statusapi.NodeProblem) bool {
 	return p.Kind == "channel" && slices.Contains(stalledChannels, p.Name)
 }
 
 // isProblemOfSample reports whether a problem is part of a fixture. The channel sensors never has its broker.
-func isProblemOfSample(p client.NodeProblem) bool {
+func isProblemOfSample(p statusapi.NodeProblem) bool {
 	return isStalledChannel(p) || p.Kind == "channel" && p.Name == "sensors"
 }
 
 func checkStalledChannelsRecover(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		problems, err := n.API.Problems(t.Context())
+		problems, err := n.API.List(t.Context(), statusapi.ListProblems, wire.None{})
 		if i := slices.IndexFunc(problems, isStalledChannel); i >= 0 {
 			return fmt.Errorf("the node still reports %+v", problems[i])
 		}

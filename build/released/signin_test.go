@@ -16,8 +16,11 @@ import (
 
 	"signalbox.internal/app"
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 // TestRenewableSignIn has today's app renew a released sign-in at today's node, without the password.
@@ -42,11 +45,11 @@ func TestRenewableSignIn(t *testing.T) {
 		must(t, os.WriteFile(clusters, regexp.MustCompile(`https://[^"]+`).ReplaceAll(readFile(t, clusters), []byte(n.Control)), 0o600))
 		call := openApp(t, filepath.Dir(clusters), time.Until(releaseDate(t, release)))
 		must(t, call("POST", "vault/unlock", `{"passphrase":"`+passphrase+`"}`, new(any)))
-		var rollouts client.List[app.Rollout]
+		var rollouts api.List[app.Rollout]
 		if err := call("GET", "rollouts", "", &rollouts); err != nil || len(rollouts.Items) != 1 {
 			t.Fatalf("%s: the rollouts are %+v, %v, want one", release, rollouts.Items, err)
 		}
-		var me client.Me
+		var me signinapi.Me
 		testkit.Succeeds(t, func() error { return call("GET", "clusters/"+rollouts.Items[0].Source.Cluster+"/v1/me", "", &me) })
 		if after := renewableToken(t, n); me.Account != "admin" || me.Token != before.ID || !after.Created.After(before.Created) {
 			t.Errorf("%s: the token changed from %+v to %+v and the app uses %+v, want a renewed token of admin", release, before, after, me)
@@ -55,11 +58,11 @@ func TestRenewableSignIn(t *testing.T) {
 }
 
 // renewableToken returns the only renewable token.
-func renewableToken(t *testing.T, n *nodetest.Node) client.Token {
+func renewableToken(t *testing.T, n *nodetest.Node) accessapi.Token {
 	t.Helper()
-	tokens, err := n.API.Tokens(t.Context())
+	tokens, err := n.API.List(t.Context(), accessapi.ListTokens, wire.None{})
 	must(t, err)
-	var found []client.Token
+	var found []accessapi.Token
 	for _, token := range tokens {
 		if token.Note == "renewable sign-in" {
 			found = append(found, token)

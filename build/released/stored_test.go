@@ -19,8 +19,16 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/stateapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
@@ -210,7 +218,7 @@ func checkPermanentData(t *testing.T, n *nodetest.Node, release string) {
 func awaitODB(t *testing.T, n *nodetest.Node, kind string) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		s, err := n.API.Status(t.Context())
+		s, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err == nil && (s.ODB.Kind != kind || s.ODB.State != "up") {
 			return fmt.Errorf("the ODB is %+v, want %s and up", s.ODB, kind)
 		}
@@ -288,7 +296,7 @@ func definitions(t *testing.T, export []byte) map[string]object {
 func checkHistory(t *testing.T, n *nodetest.Node, release string) {
 	t.Helper()
 	want := history(t, release)
-	got, err := n.API.History(t.Context(), client.HistoryQuery{Before: want[0].Revision + 1, Limit: len(want)})
+	got, err := n.API.Call(t.Context(), revisionapi.History, revisionapi.HistoryInput{Before: new(want[0].Revision + 1), Limit: wire.Limit(len(want))})
 	if err != nil || !reflect.DeepEqual(got.Items, want) {
 		t.Errorf("the history is\n%+v, %v\nwant\n%+v", got.Items, err, want)
 	}
@@ -335,11 +343,11 @@ const job, jobOutput = "keep-nightly", `{"text":"nn"}`
 
 func checkStoredRun(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	runs, err := n.API.Runs(t.Context(), client.RunQuery{Job: job, Origin: "hand"})
+	runs, err := n.API.Call(t.Context(), jobapi.ListRuns, jobapi.ListRunsInput{Job: job, Origin: "hand"})
 	if err != nil || len(runs.Items) != 1 {
 		t.Fatalf("the manual runs of %s are %+v, %v, want one", job, runs.Items, err)
 	}
-	stored, err := n.API.Run(t.Context(), runs.Items[0].ID)
+	stored, err := n.API.Call(t.Context(), jobapi.ShowRun, wire.ID{ID: runs.Items[0].ID})
 	if err != nil || stored.State != "done" || stored.Service != "keep.echo" || stored.Output != jobOutput {
 		t.Errorf("the released run is %+v, %v", stored, err)
 	}
@@ -348,18 +356,18 @@ func checkStoredRun(t *testing.T, n *nodetest.Node) {
 func checkNewRun(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		s, err := n.API.Status(t.Context())
+		s, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err == nil && s.Leader == "" {
 			return fmt.Errorf("the scheduler has no leader: %+v", s)
 		}
 		return err
 	})
-	run, err := n.API.RunJob(t.Context(), job, nil)
+	run, err := n.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody(job, jobapi.RunJob{}))
 	if err != nil {
 		t.Fatalf("run %s: %v", job, err)
 	}
 	testkit.Succeeds(t, func() error {
-		got, err := n.API.Run(t.Context(), run.ID)
+		got, err := n.API.Call(t.Context(), jobapi.ShowRun, wire.ID{ID: run.ID})
 		if err == nil && (got.State != "done" || got.Output != jobOutput) {
 			return fmt.Errorf("the new run is %+v", got)
 		}
@@ -371,7 +379,7 @@ func checkNewRun(t *testing.T, n *nodetest.Node) {
 func awaitRedis(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		_, err := n.API.KeyValues(t.Context(), client.KeyValueQuery{})
+		_, err := n.API.Call(t.Context(), stateapi.ListKeyValues, stateapi.ListKeyValuesInput{})
 		return err
 	})
 }
@@ -401,7 +409,7 @@ func checkState(t *testing.T, n *nodetest.Node, limit string) {
 func checkFileChannel(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	deliverFile(t, filepath.Join(n.Dir, "files", "inbox"), "rows.csv", "no,price\nA1,1\nA2,2\nA3,3\n")
-	if rows, err := n.API.KeyValue(t.Context(), "keep:rows"); err != nil || string(rows.Value) != "3" {
+	if rows, err := n.API.Call(t.Context(), stateapi.ShowKeyValue, stateapi.Key{Key: "keep:rows"}); err != nil || string(rows.Value) != "3" {
 		t.Errorf("keep:rows is %s, %v, want 3", rows.Value, err)
 	}
 }
@@ -430,9 +438,9 @@ func putFile(t *testing.T, inbox, name, content string) {
 // checkResend finds the released failed message, removes the cause and resends it.
 func checkResend(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	var failed client.Message
+	var failed messageapi.Message
 	testkit.Succeeds(t, func() error {
-		found, err := n.API.Messages(t.Context(), client.MessageQuery{Service: "keep.fails", Channel: "keep.fails"})
+		found, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Service: "keep.fails", Channel: "keep.fails"})
 		if err != nil || len(found.Items) != 1 {
 			return fmt.Errorf("the messages of keep.fails are %+v, want one: %w", found.Items, err)
 		}
@@ -442,12 +450,12 @@ func checkResend(t *testing.T, n *nodetest.Node) {
 	if failed.Outcome != "failed" || !strings.Contains(failed.Error, "not fixed yet") {
 		t.Errorf("the released message is %+v", failed)
 	}
-	content, err := n.API.MessageContent(t.Context(), failed.ID)
+	content, err := n.API.Call(t.Context(), messageapi.GetMessageContent, wire.ID{ID: failed.ID})
 	if err != nil || content.Input == nil || int64(len(content.Input.Text)) != failed.BytesIn {
 		t.Errorf("its input is %+v, %v, want %d bytes", content.Input, err, failed.BytesIn)
 	}
 	markFixed(t, n)
-	resent, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}})
+	resent, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{failed.ID}}))
 	if err != nil || len(resent.Items) != 1 || resent.Items[0].Outcome != "done" {
 		t.Errorf("resend returned %+v, %v", resent.Items, err)
 	}
@@ -457,15 +465,15 @@ func checkResend(t *testing.T, n *nodetest.Node) {
 func redeploy(t *testing.T, n *nodetest.Node, release, name string) {
 	t.Helper()
 	pkg := newVersion(name, readTree(t, release, "testdata", name))
-	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	if _, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		t.Fatalf("deploy the released sources of %s: %v", name, err)
 	}
 }
 
 // newVersion adds a file to a package, so that its hash differs from the released one.
-func newVersion(name string, files map[string][]byte) client.Package {
+func newVersion(name string, files map[string][]byte) api.Package {
 	files["src/new-version.ts"] = []byte("export {};\n")
-	return client.NewPackage(name, files)
+	return api.NewPackage(name, files)
 }
 
 // checkRedeploy calls the package keep after it was deployed again.
@@ -496,8 +504,8 @@ func isPartnerMetric(line string) bool { return slices.Contains(partnerMetrics, 
 // appear only after the first request, job run or message.
 func checkMetrics(t *testing.T, n *nodetest.Node, release string) {
 	t.Helper()
-	_, err := adminClient(t, n, "", releaseDate(t, release)).Status(t.Context())
-	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusUnauthorized {
+	_, err := adminClient(t, n, "", releaseDate(t, release)).Call(t.Context(), statusapi.GetStatus, wire.None{})
+	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusUnauthorized {
 		t.Errorf("status without a token: %v, want 401", err)
 	}
 	want := slices.DeleteFunc(lines(t, release, "metrics.txt"), func(line string) bool {
@@ -524,11 +532,11 @@ func checkMetric(t *testing.T, n *nodetest.Node, want ...string) {
 // checkIntegrity verifies the checksums of the ODB and that the node reports only the problems of its samples.
 func checkIntegrity(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	if report, err := n.API.CheckODB(t.Context()); err != nil || report.Worst() == "fault" {
+	if report, err := n.API.Call(t.Context(), placementapi.CheckODB, wire.None{}); err != nil || report.Worst() == "fault" {
 		t.Errorf("odb check reports %+v, %v", report, err)
 	}
 	testkit.Succeeds(t, func() error {
-		problems, err := n.API.Problems(t.Context())
+		problems, err := n.API.List(t.Context(), statusapi.ListProblems, wire.None{})
 		problems = slices.DeleteFunc(problems, isProblemOfSample)
 		if err == nil && len(problems) > 0 {
 			return fmt.Errorf("the node reports problems: %+v", problems)

@@ -9,8 +9,10 @@ package api
 import (
 	"time"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/signinapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // Mode says what the handler serves.
@@ -90,10 +92,10 @@ type Cluster struct {
 
 // Known is what a cluster last said of itself.
 type Known struct {
-	At         time.Time     `json:"at" jsonschema:"when it was read"`
-	AgeSeconds float64       `json:"age_seconds" jsonschema:"current age in seconds"`
-	Status     client.Status `json:"status"`
-	Nodes      []client.Node `json:"nodes"`
+	At         time.Time        `json:"at" jsonschema:"when it was read"`
+	AgeSeconds float64          `json:"age_seconds" jsonschema:"current age in seconds"`
+	Status     statusapi.Status `json:"status"`
+	Nodes      []nodeapi.Node   `json:"nodes"`
 }
 
 // Address is one address of a cluster and what came of the last try to use it.
@@ -135,7 +137,7 @@ type OIDCStep struct {
 	URL     string `json:"url,omitempty" jsonschema:"where the user signs in"`
 	Pending bool   `json:"pending,omitempty" jsonschema:"the app is waiting for the provider's redirect"`
 
-	Report *client.SignInReport `json:"report,omitempty" jsonschema:"the result of a test"`
+	Report *signinapi.SignInReport `json:"report,omitempty" jsonschema:"the result of a test"`
 }
 
 // SignOut ends a sign-in.

@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,56 +20,56 @@ func TestAccounts(t *testing.T) {
 	r := newRig(t)
 	ctx, adm := t.Context(), r.as(t, odb.Admin)
 
-	ann := must2(adm.CreateAccount(ctx, client.CreateAccount{Name: "ann", Role: odb.Operator, Password: "long enough"}))(t)
+	ann := must2(adm.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Operator, Password: "long enough"})))(t)
 	if ann.Name != "ann" || ann.Role != odb.Operator || !ann.HasPassword || ann.Disabled || ann.Created.IsZero() {
 		t.Errorf("created %+v", ann)
 	}
-	problemOf(t, second(adm.CreateAccount(ctx, client.CreateAccount{Name: "ann", Role: odb.Viewer})), 409)
+	problemOf(t, second(adm.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Viewer}))), 409)
 	faulty := map[string]struct {
-		in      client.CreateAccount
+		in      accessapi.CreateAccount
 		pointer string
 	}{
-		"role":     {client.CreateAccount{Name: "x", Role: "root"}, "/role"},
-		"name":     {client.CreateAccount{Name: "a/b", Role: odb.Viewer}, "/name"},
-		"reserved": {client.CreateAccount{Name: "Node 1", Role: odb.Viewer}, "/name"},
-		"local":    {client.CreateAccount{Name: "local", Role: odb.Viewer}, "/name"},
-		"password": {client.CreateAccount{Name: "x", Role: odb.Viewer, Password: "short"}, "/password"},
+		"role":     {accessapi.CreateAccount{Name: "x", Role: "root"}, "/role"},
+		"name":     {accessapi.CreateAccount{Name: "a/b", Role: odb.Viewer}, "/name"},
+		"reserved": {accessapi.CreateAccount{Name: "Node 1", Role: odb.Viewer}, "/name"},
+		"local":    {accessapi.CreateAccount{Name: "local", Role: odb.Viewer}, "/name"},
+		"password": {accessapi.CreateAccount{Name: "x", Role: odb.Viewer, Password: "short"}, "/password"},
 	}
 	for name, tc := range faulty {
-		if p := problemOf(t, second(adm.CreateAccount(ctx, tc.in)), 422); len(p.Errors) != 1 || p.Errors[0].Pointer != tc.pointer {
+		if p := problemOf(t, second(adm.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(tc.in))), 422); len(p.Errors) != 1 || p.Errors[0].Pointer != tc.pointer {
 			t.Errorf("%s: faults are %+v", name, p.Errors)
 		}
 	}
-	token := must2(adm.CreateToken(ctx, client.CreateToken{Account: "ann", TTLSeconds: 3600, Note: "laptop"}))(t)
+	token := must2(adm.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "ann", TTLSeconds: 3600, Note: "laptop"})))(t)
 	if !strings.HasPrefix(token.Secret, "sb_") || len(token.Secret) != 46 || token.Role != odb.Operator || token.Expires == nil {
 		t.Errorf("token is %+v", token)
 	}
 	anns := r.with(t, token.Secret)
-	if me := must2(anns.Me(ctx))(t); me.Account != "ann" || me.Token != token.ID || me.Expires == nil {
+	if me := must2(anns.Call(ctx, signinapi.GetMe, wire.None{}))(t); me.Account != "ann" || me.Token != token.ID || me.Expires == nil {
 		t.Errorf("me is %+v", me)
 	}
 	none := ""
-	changed := must2(adm.UpdateAccount(ctx, "ann", client.UpdateAccount{Role: odb.Developer, Password: &none}))(t)
+	changed := must2(adm.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody("ann", accessapi.UpdateAccount{Role: odb.Developer, Password: &none})))(t)
 	if changed.Role != odb.Developer || changed.HasPassword {
 		t.Errorf("changed to %+v", changed)
 	}
-	must2(adm.UpdateAccount(ctx, "ann", client.UpdateAccount{Role: odb.Developer, Disabled: true}))(t)
-	problemOf(t, second(anns.Me(ctx)), 401)
-	must2(adm.UpdateAccount(ctx, "ann", client.UpdateAccount{Role: odb.Developer}))(t)
-	must2(anns.Me(ctx))(t)
+	must2(adm.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody("ann", accessapi.UpdateAccount{Role: odb.Developer, Disabled: true})))(t)
+	problemOf(t, second(anns.Call(ctx, signinapi.GetMe, wire.None{})), 401)
+	must2(adm.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody("ann", accessapi.UpdateAccount{Role: odb.Developer})))(t)
+	must2(anns.Call(ctx, signinapi.GetMe, wire.None{}))(t)
 	r.clock.advance(2 * time.Hour)
-	if p := problemOf(t, second(anns.Me(ctx)), 401); !strings.Contains(p.Detail, "expired") {
+	if p := problemOf(t, second(anns.Call(ctx, signinapi.GetMe, wire.None{})), 401); !strings.Contains(p.Detail, "expired") {
 		t.Errorf("detail is %q", p.Detail)
 	}
-	must(t, adm.DeleteAccount(ctx, "ann"))
-	problemOf(t, adm.DeleteAccount(ctx, "ann"), 404)
-	problemOf(t, second(adm.UpdateAccount(ctx, "ann", client.UpdateAccount{Role: odb.Viewer})), 404)
-	for _, x := range must2(adm.Tokens(ctx))(t) {
+	must(t, adm.Do(ctx, accessapi.DeleteAccount, wire.Name{Name: "ann"}))
+	problemOf(t, adm.Do(ctx, accessapi.DeleteAccount, wire.Name{Name: "ann"}), 404)
+	problemOf(t, second(adm.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody("ann", accessapi.UpdateAccount{Role: odb.Viewer}))), 404)
+	for _, x := range must2(adm.List(ctx, accessapi.ListTokens, wire.None{}))(t) {
 		if x.Account == "ann" {
 			t.Errorf("the token %+v outlived its account", x)
 		}
 	}
-	if all := must2(adm.Accounts(ctx))(t); len(all) != len(allRoles) {
+	if all := must2(adm.List(ctx, accessapi.ListAccounts, wire.None{}))(t); len(all) != len(allRoles) {
 		t.Errorf("accounts are %+v", all)
 	}
 }
@@ -76,26 +78,26 @@ func TestTokens(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	ctx, adm := t.Context(), r.as(t, odb.Admin)
-	faulty := map[string]client.CreateToken{
+	faulty := map[string]accessapi.CreateToken{
 		"/role":        {Account: "viewer", Role: odb.Admin, NoExpiry: true},
 		"/ttl_seconds": {Account: "viewer"},
 		"/no_expiry":   {Account: "viewer", NoExpiry: true, TTLSeconds: 5},
 		"/note":        {Account: "viewer", NoExpiry: true, Note: strings.Repeat("x", 201)},
 	}
 	for pointer, in := range faulty {
-		if p := problemOf(t, second(adm.CreateToken(ctx, in)), 422); len(p.Errors) != 1 || p.Errors[0].Pointer != pointer {
+		if p := problemOf(t, second(adm.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(in))), 422); len(p.Errors) != 1 || p.Errors[0].Pointer != pointer {
 			t.Errorf("%s: faults are %+v", pointer, p.Errors)
 		}
 	}
-	problemOf(t, second(adm.CreateToken(ctx, client.CreateToken{Account: "nobody", NoExpiry: true})), 404)
-	token := must2(adm.CreateToken(ctx, client.CreateToken{Account: "admin", Role: odb.Viewer, NoExpiry: true}))(t)
+	problemOf(t, second(adm.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "nobody", NoExpiry: true}))), 404)
+	token := must2(adm.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "admin", Role: odb.Viewer, NoExpiry: true})))(t)
 	c := r.with(t, token.Secret)
-	if me := must2(c.Me(ctx))(t); me.Role != odb.Viewer || me.Expires != nil {
+	if me := must2(c.Call(ctx, signinapi.GetMe, wire.None{}))(t); me.Role != odb.Viewer || me.Expires != nil {
 		t.Errorf("me is %+v", me)
 	}
-	must(t, adm.DeleteToken(ctx, token.ID))
-	problemOf(t, second(c.Me(ctx)), 401)
-	problemOf(t, adm.DeleteToken(ctx, token.ID), 404)
+	must(t, adm.Do(ctx, accessapi.DeleteToken, wire.ID{ID: token.ID}))
+	problemOf(t, second(c.Call(ctx, signinapi.GetMe, wire.None{})), 401)
+	problemOf(t, adm.Do(ctx, accessapi.DeleteToken, wire.ID{ID: token.ID}), 404)
 }
 
 // Whatever is tried, one enabled administrator remains.
@@ -105,23 +107,23 @@ func TestLastAdminStays(t *testing.T) {
 	r := newRig(t)
 	ctx, adm := t.Context(), r.as(t, odb.Admin)
 	last := map[string]error{
-		"delete":  adm.DeleteAccount(ctx, "admin"),
-		"blanks":  adm.DeleteAccount(ctx, " admin "),
-		"disable": second(adm.UpdateAccount(ctx, "admin", client.UpdateAccount{Role: odb.Admin, Disabled: true})),
-		"demote":  second(adm.UpdateAccount(ctx, "admin", client.UpdateAccount{Role: odb.Viewer})),
+		"delete":  adm.Do(ctx, accessapi.DeleteAccount, wire.Name{Name: "admin"}),
+		"blanks":  adm.Do(ctx, accessapi.DeleteAccount, wire.Name{Name: " admin "}),
+		"disable": second(adm.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody("admin", accessapi.UpdateAccount{Role: odb.Admin, Disabled: true}))),
+		"demote":  second(adm.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody("admin", accessapi.UpdateAccount{Role: odb.Viewer}))),
 	}
 	for name, err := range last {
 		if p := problemOf(t, err, 409); !strings.Contains(p.Detail, "last account") {
 			t.Errorf("%s: %q", name, p.Detail)
 		}
 	}
-	must2(adm.CreateAccount(ctx, client.CreateAccount{Name: "second", Role: odb.Admin}))(t)
-	must2(adm.UpdateAccount(ctx, "admin", client.UpdateAccount{Role: odb.Viewer}))(t)
-	problemOf(t, second(adm.Accounts(ctx)), 403)
+	must2(adm.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "second", Role: odb.Admin})))(t)
+	must2(adm.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody("admin", accessapi.UpdateAccount{Role: odb.Viewer})))(t)
+	problemOf(t, second(adm.List(ctx, accessapi.ListAccounts, wire.None{})), 403)
 }
 
 // browser signs in and remembers cookie and CSRF token.
-func browser(t *testing.T, r *rig, account, password string) (cookie string, me client.Me, got reply) {
+func browser(t *testing.T, r *rig, account, password string) (cookie string, me signinapi.Me, got reply) {
 	t.Helper()
 	got = r.call(t, "POST", "/api/v1/session", `{"account":"`+account+`","password":"`+password+`"}`, "Authorization", "")
 	if got.status != http.StatusCreated {
@@ -142,7 +144,7 @@ func browser(t *testing.T, r *rig, account, password string) (cookie string, me 
 func TestSession(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	must2(r.as(t, odb.Admin).CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Developer, Password: "correct horse"}))(t)
+	must2(r.as(t, odb.Admin).Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Developer, Password: "correct horse"})))(t)
 	cookie, me, _ := browser(t, r, "ann", "correct horse")
 	if me.Account != "ann" || me.Role != odb.Developer || me.CSRF == "" || me.Expires == nil {
 		t.Fatalf("me is %+v", me)
@@ -183,9 +185,9 @@ func TestSession(t *testing.T) {
 		"idle": func() { r.clock.advance(61 * time.Minute) },
 		"password": func() {
 			p := "another horse"
-			must2(r.as(t, odb.Admin).UpdateAccount(t.Context(), "ann", client.UpdateAccount{Role: odb.Developer, Password: &p}))(t)
+			must2(r.as(t, odb.Admin).Call(t.Context(), accessapi.UpdateAccountOp, wire.WithNameAndBody("ann", accessapi.UpdateAccount{Role: odb.Developer, Password: &p})))(t)
 		},
-		"deleted": func() { must(t, r.as(t, odb.Admin).DeleteAccount(t.Context(), "ann")) },
+		"deleted": func() { must(t, r.as(t, odb.Admin).Do(t.Context(), accessapi.DeleteAccount, wire.Name{Name: "ann"})) },
 	}
 	for _, name := range []string{"idle", "password", "deleted"} {
 		password := "correct horse"
@@ -208,20 +210,20 @@ func TestSignInForToken(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
-	must2(r.as(t, odb.Admin).CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Developer, Password: "correct horse"}))(t)
-	in := client.SignIn{Account: "ann", Password: "correct horse", Token: true}
-	me := must2(r.with(t, "").SignIn(t.Context(), in))(t)
+	must2(r.as(t, odb.Admin).Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Developer, Password: "correct horse"})))(t)
+	in := signinapi.SignIn{Account: "ann", Password: "correct horse", Token: true}
+	me := must2(r.with(t, "").Call(t.Context(), signinapi.SignInOp, wire.WithBody(in)))(t)
 	if me.Account != "ann" || me.Role != odb.Developer || me.CSRF != "" || me.Expires == nil || !strings.HasPrefix(me.Bearer, "sb_") {
 		t.Errorf("signed in as %+v", me)
 	}
 	ann := r.with(t, me.Bearer)
-	if got := must2(ann.Me(t.Context()))(t); got.Account != "ann" || got.Token != me.Token || got.Bearer != "" {
+	if got := must2(ann.Call(t.Context(), signinapi.GetMe, wire.None{}))(t); got.Account != "ann" || got.Token != me.Token || got.Bearer != "" {
 		t.Errorf("me is %+v", got)
 	}
-	must(t, ann.SignOut(t.Context()))
-	problemOf(t, second(ann.Me(t.Context())), 401)
+	must(t, ann.Do(t.Context(), signinapi.SignOut, signinapi.SignOutInput{}))
+	problemOf(t, second(ann.Call(t.Context(), signinapi.GetMe, wire.None{})), 401)
 	in.Password = "wrong horse"
-	problemOf(t, second(r.with(t, "").SignIn(t.Context(), in)), 401)
+	problemOf(t, second(r.with(t, "").Call(t.Context(), signinapi.SignInOp, wire.WithBody(in))), 401)
 	if strings.Contains(r.log.String(), me.Bearer) || !strings.Contains(r.log.String(), `"action":"token revoked"`) {
 		t.Error("the log has the token, or not its end")
 	}
@@ -232,9 +234,9 @@ func TestSignInGuessing(t *testing.T) {
 	r := newRig(t)
 	r.clock.freeze()
 	adm := r.as(t, odb.Admin)
-	must2(adm.CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Viewer, Password: "correct horse"}))(t)
-	must2(adm.CreateAccount(t.Context(), client.CreateAccount{Name: "off", Role: odb.Viewer, Password: "correct horse"}))(t)
-	must2(adm.UpdateAccount(t.Context(), "off", client.UpdateAccount{Role: odb.Viewer, Disabled: true}))(t)
+	must2(adm.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Viewer, Password: "correct horse"})))(t)
+	must2(adm.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "off", Role: odb.Viewer, Password: "correct horse"})))(t)
+	must2(adm.Call(t.Context(), accessapi.UpdateAccountOp, wire.WithNameAndBody("off", accessapi.UpdateAccount{Role: odb.Viewer, Disabled: true})))(t)
 	details := map[string]bool{}
 	for _, who := range [][2]string{{"ann", "wrong horse"}, {"nobody", "correct horse"}, {"off", "correct horse"}, {"viewer", ""}, {"a/b", "correct horse"}} {
 		_, _, got := browser(t, r, who[0], who[1])
@@ -274,7 +276,7 @@ func TestSignInGuessing(t *testing.T) {
 		t.Errorf("of 40 tries at once %d were looked at and %d told to wait", wrong.Load(), told.Load())
 	}
 	r.clock.advance(20 * time.Minute)
-	must2(adm.UnlockAccount(t.Context(), "ann"))(t)
+	must2(adm.Call(t.Context(), accessapi.UnlockAccount, wire.Name{Name: "ann"}))(t)
 	if _, me, got := browser(t, r, "ann", "correct horse"); got.status != 201 || me.Account != "ann" {
 		t.Errorf("after a pause: %d", got.status)
 	}

@@ -8,11 +8,14 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/node/internal/storage/lastgood"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -41,9 +44,11 @@ func TestOutageTokenIsCheckedAgain(t *testing.T) {
 	r, ctx := newRig(t), t.Context()
 	root := r.as(t, odb.Admin)
 	changes := map[string]func(name string) error{
-		"unchanged":  func(string) error { return nil },
-		"deleted":    func(name string) error { return root.DeleteAccount(ctx, name) },
-		"signed out": func(name string) error { return second(root.SignOutAccount(ctx, name, api.SignOutAccount{})) },
+		"unchanged": func(string) error { return nil },
+		"deleted":   func(name string) error { return root.Do(ctx, accessapi.DeleteAccount, wire.Name{Name: name}) },
+		"signed out": func(name string) error {
+			return second(root.Call(ctx, accessapi.SignOutAccountOp, wire.WithNameAndBody(name, accessapi.SignOutAccount{})))
+		},
 		"no password": func(name string) error {
 			return r.store.UpdateAccount(ctx, odb.Account{Name: name, Role: odb.Admin})
 		},
@@ -55,13 +60,13 @@ func TestOutageTokenIsCheckedAgain(t *testing.T) {
 	node, store := secondNode(t, r)
 	for name, change := range changes {
 		store.away.Store(true)
-		me := must2(node.with(t, "").SignIn(ctx, api.SignIn{Account: name, Password: renewalPassword, Token: true}))(t)
+		me := must2(node.with(t, "").Call(ctx, signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Account: name, Password: renewalPassword, Token: true})))(t)
 		user := node.with(t, me.Bearer)
-		must2(user.Me(ctx))(t)
+		must2(user.Call(ctx, signinapi.GetMe, wire.None{}))(t)
 		must(t, change(name))
 		store.away.Store(false)
 		for _, when := range []string{"before", "after"} {
-			if _, err := user.Me(ctx); (err == nil) != (name == "unchanged") {
+			if _, err := user.Call(ctx, signinapi.GetMe, wire.None{}); (err == nil) != (name == "unchanged") {
 				t.Errorf("%s, %s the confirmation: %v", name, when, err)
 			}
 			must(t, node.api.Upkeep(ctx))
@@ -71,9 +76,9 @@ func TestOutageTokenIsCheckedAgain(t *testing.T) {
 			t.Errorf("%s: the audit log has %+v", name, entries)
 		}
 		node.clock.advance(40 * time.Minute)
-		user.Me(ctx) // so that it is not idle
+		user.Call(ctx, signinapi.GetMe, wire.None{}) // so that it is not idle
 		node.clock.advance(21 * time.Minute)
-		problemOf(t, second(user.Me(ctx)), http.StatusUnauthorized)
+		problemOf(t, second(user.Call(ctx, signinapi.GetMe, wire.None{})), http.StatusUnauthorized)
 		node.clock.advance(-61 * time.Minute)
 	}
 }
@@ -84,28 +89,28 @@ func TestCreatorAndLastUse(t *testing.T) {
 	root, cursors := r.as(t, odb.Admin), r.store.(odb.Durable)
 	must(t, r.store.CreateAccount(ctx, odb.Account{Name: "ann", Role: odb.Admin}))
 	ann := r.with(t, r.mint(t, "ann", odb.Admin, time.Time{}))
-	old := must2(ann.CreateToken(ctx, api.CreateToken{Account: "viewer", NoExpiry: true}))(t)
+	old := must2(ann.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "viewer", NoExpiry: true})))(t)
 	must(t, cursors.DeleteCursor(ctx, "access/tokens")) // an earlier release leaves only the audit entry
-	used := must2(ann.CreateToken(ctx, api.CreateToken{Account: "viewer", NoExpiry: true}))(t)
+	used := must2(ann.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "viewer", NoExpiry: true})))(t)
 	node, _ := secondNode(t, r)
-	must2(node.with(t, used.Secret).Me(ctx))(t)
+	must2(node.with(t, used.Secret).Call(ctx, signinapi.GetMe, wire.None{}))(t)
 	must(t, node.api.Upkeep(ctx))
-	must(t, root.DeleteAccount(ctx, "ann"))
+	must(t, root.Do(ctx, accessapi.DeleteAccount, wire.Name{Name: "ann"}))
 
 	got := map[string]string{}
-	for _, token := range must2(root.SignOutAccount(ctx, "ann", api.SignOutAccount{}))(t).Remaining {
+	for _, token := range must2(root.Call(ctx, accessapi.SignOutAccountOp, wire.WithNameAndBody("ann", accessapi.SignOutAccount{})))(t).Remaining {
 		got[token.ID] = fmt.Sprint(token.CreatedBy, " ", token.LastUsed != nil, " ", token.LastAddress)
 	}
 	if len(got) != 2 || got[old.ID] != "ann false " || got[used.ID] != "ann true 127.0.0.1" {
 		t.Errorf("the remaining tokens are %q", got)
 	}
-	must2(root.SignOutAccount(ctx, "ann", api.SignOutAccount{Created: true}))(t)
-	if left, err := root.AccountAccess(ctx, "ann"); err != nil || len(left.Held)+len(left.Created) > 0 {
+	must2(root.Call(ctx, accessapi.SignOutAccountOp, wire.WithNameAndBody("ann", accessapi.SignOutAccount{Created: true})))(t)
+	if left, err := root.Call(ctx, accessapi.ShowAccountAccess, wire.Name{Name: "ann"}); err != nil || len(left.Held)+len(left.Created) > 0 {
 		t.Errorf("got %+v, %v, want the deleted account without credentials", left, err)
 	}
-	problemOf(t, second(root.AccountAccess(ctx, "nobody")), http.StatusNotFound)
-	problemOf(t, second(root.SignOutAccount(ctx, " ", api.SignOutAccount{Created: true})), http.StatusNotFound)
-	problemOf(t, second(root.SignOutAccount(ctx, "admin", api.SignOutAccount{Disable: true})), http.StatusConflict)
+	problemOf(t, second(root.Call(ctx, accessapi.ShowAccountAccess, wire.Name{Name: "nobody"})), http.StatusNotFound)
+	problemOf(t, second(root.Call(ctx, accessapi.SignOutAccountOp, wire.WithNameAndBody(" ", accessapi.SignOutAccount{Created: true}))), http.StatusNotFound)
+	problemOf(t, second(root.Call(ctx, accessapi.SignOutAccountOp, wire.WithNameAndBody("admin", accessapi.SignOutAccount{Disable: true}))), http.StatusConflict)
 	must(t, r.api.Upkeep(ctx))
 	if left := must2(credential.In(cursors).Details.Get(ctx, used.ID))(t); left.ID != "" {
 		t.Errorf("the record of a revoked token remains: %+v", left)
@@ -124,7 +129,7 @@ func TestOldJoinTokensEndWithTheirCreator(t *testing.T) {
 	hash := must2(access.HashPassword(renewalPassword))(t) // also outlasts the resolution of the ODB's clock
 	must(t, r.store.CreateAccount(ctx, odb.Account{Name: "recreated", Role: odb.Admin, Password: hash}))
 	for _, by := range creators {
-		r.with(t, "").Join(ctx, api.JoinAsk{Token: by, Name: "new", Request: []byte("r"), Nonce: []byte("n")})
+		r.with(t, "").Join(ctx, joinapi.JoinAsk{Token: by, Name: "new", Request: []byte("r"), Nonce: []byte("n")})
 		if _, err := r.store.UseJoinToken(ctx, by, security.HashToken(by)); (err == nil) != (by == "admin" || by == "local") {
 			t.Errorf("using the token of %s: %v", by, err)
 		}
@@ -137,12 +142,12 @@ func TestRevocationNeverMissesARenewal(t *testing.T) {
 	first := signInRenewably(t, r)
 	must2(renew(t, r, 0, 1))(t)
 	root, revoked := r.as(t, odb.Admin), make(chan error)
-	go func() { revoked <- root.DeleteToken(t.Context(), first.Token) }()
+	go func() { revoked <- root.Do(t.Context(), accessapi.DeleteToken, wire.ID{ID: first.Token}) }()
 	for i := 1; i < 10 && second(renew(t, r, i, i+1)) == nil; {
 		i++
 	}
 	must(t, <-revoked)
-	if held := must2(root.AccountAccess(t.Context(), "ann"))(t).Held; len(held) > 0 {
+	if held := must2(root.Call(t.Context(), accessapi.ShowAccountAccess, wire.Name{Name: "ann"}))(t).Held; len(held) > 0 {
 		t.Errorf("the sign-in continues: %+v", held)
 	}
 	if audit := fmt.Sprint(r.audited(t)); strings.Contains(audit, "reuseRenewalSecret") {

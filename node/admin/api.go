@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/release"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire/keyapi"
 	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
@@ -76,7 +77,7 @@ func (a *API) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Cross-Origin-Resource-Policy", "same-origin")
 	if a.cfg.Authorities != nil {
-		h.Set(api.AuthorityHeader, strings.Join(a.cfg.Authorities(), ","))
+		h.Set(keyapi.AuthorityHeader, strings.Join(a.cfg.Authorities(), ","))
 	}
 	defer a.contain(w, r)
 	a.router.ServeHTTP(w, r)

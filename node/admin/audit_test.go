@@ -10,9 +10,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
@@ -227,10 +229,10 @@ func TestChainsOverTheAPI(t *testing.T) {
 	c := r.as(t, odb.Admin)
 	create(t, r.as(t, odb.Developer), "channel", "ü", `{"path":"/c","description":"<&> \u2028","service":"demo.echo"}`)
 	create(t, r.as(t, odb.Developer), "security", "s", `{"type":"apikey","key":"hush-hush"}`)
-	must2(c.Rollback(t.Context(), client.RollbackRequest{Revision: 2, Reason: "tab\tand 🏆 \u2028"}))(t)
+	must2(c.Call(t.Context(), revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: 2, Reason: "tab\tand 🏆 \u2028"})))(t)
 	var audit odb.AuditChecker
 	for {
-		p := must2(c.AuditChain(t.Context(), audit.Head.Seq, 2))(t)
+		p := must2(c.Call(t.Context(), auditapi.AuditChain, auditapi.ChainInput{After: audit.Head.Seq, Limit: 2}))(t)
 		for _, e := range p.Entries {
 			audit.Add(e)
 		}
@@ -246,7 +248,7 @@ func TestChainsOverTheAPI(t *testing.T) {
 	}
 	var log odb.Chain
 	for {
-		p := must2(c.AuditRevisions(t.Context(), log.Revision, 1))(t)
+		p := must2(c.Call(t.Context(), auditapi.AuditRevisions, auditapi.ChainInput{After: log.Revision, Limit: 1}))(t)
 		for _, x := range p.Revisions {
 			must(t, log.Add(x.Chained()))
 		}
@@ -267,27 +269,27 @@ func TestAuditQueries(t *testing.T) {
 	for i := range 5 {
 		create(t, r.as(t, odb.Developer), "channel", fmt.Sprint("c", i), fmt.Sprintf(`{"path":"/c%d","service":"demo.echo"}`, i))
 	}
-	_, err := r.as(t, odb.Viewer).Audit(t.Context(), client.AuditQuery{})
+	_, err := r.as(t, odb.Viewer).Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{})
 	problemOf(t, err, http.StatusForbidden)
-	page := must2(c.Audit(t.Context(), client.AuditQuery{Action: "createDefinition", Limit: 2}))(t)
+	page := must2(c.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Action: "createDefinition", Limit: 2}))(t)
 	if len(page.Items) != 2 || page.Next != "4" || page.Items[0].Subject != "channel/c4" {
 		t.Errorf("the first page is %+v", page)
 	}
-	rest := must2(c.Audit(t.Context(), client.AuditQuery{Action: "createDefinition", Before: 4}))(t)
+	rest := must2(c.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Action: "createDefinition", Before: 4}))(t)
 	if len(rest.Items) != 3 || rest.Next != "" {
 		t.Errorf("the rest is %+v", rest)
 	}
 	for name, tc := range map[string]struct {
-		q    client.AuditQuery
+		q    auditapi.ListAuditInput
 		want int
 	}{
-		"actor":   {client.AuditQuery{Actor: "viewer"}, 1},
-		"outcome": {client.AuditQuery{Outcome: odb.AuditRefused}, 1},
-		"subject": {client.AuditQuery{Subject: "channel/c3"}, 1},
-		"future":  {client.AuditQuery{From: time.Now().Add(time.Hour)}, 0},
-		"past":    {client.AuditQuery{To: time.Now().Add(-time.Hour)}, 0},
+		"actor":   {auditapi.ListAuditInput{Actor: "viewer"}, 1},
+		"outcome": {auditapi.ListAuditInput{Outcome: odb.AuditRefused}, 1},
+		"subject": {auditapi.ListAuditInput{Subject: "channel/c3"}, 1},
+		"future":  {auditapi.ListAuditInput{From: time.Now().Add(time.Hour)}, 0},
+		"past":    {auditapi.ListAuditInput{To: time.Now().Add(-time.Hour)}, 0},
 	} {
-		if got := must2(c.Audit(t.Context(), tc.q))(t); len(got.Items) != tc.want {
+		if got := must2(c.Call(t.Context(), auditapi.ListAudit, tc.q))(t); len(got.Items) != tc.want {
 			t.Errorf("%s: %+v, want %d", name, got.Items, tc.want)
 		}
 	}

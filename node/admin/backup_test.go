@@ -13,37 +13,37 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 )
 
 // Backup implements backupadmin.Backups: half a MiB that tells who asked.
-func (b *box) Backup(_ context.Context, passphrase, by string, w io.Writer) (client.Backup, error) {
+func (b *box) Backup(_ context.Context, passphrase, by string, w io.Writer) (backupapi.Backup, error) {
 	if len(passphrase) < 12 {
-		return client.Backup{}, odb.Faults{{Pointer: "/passphrase", Message: "is too short"}}.Err("check", "passphrase")
+		return backupapi.Backup{}, odb.Faults{{Pointer: "/passphrase", Message: "is too short"}}.Err("check", "passphrase")
 	}
 	_, err := io.WriteString(w, strings.Repeat(by, 100_000))
-	return client.Backup{Cluster: "żółw", Revision: b.running.Load().Revision(), MadeAt: time.Now(), Parts: []client.BackupPart{{Name: "odb", Bytes: 7}}}, err
+	return backupapi.Backup{Cluster: "żółw", Revision: b.running.Load().Revision(), MadeAt: time.Now(), Parts: []backupapi.BackupPart{{Name: "odb", Bytes: 7}}}, err
 }
 
 // backupsFunc is a backupadmin.Backups of a test.
 type backupsFunc func(ctx context.Context, w io.Writer) error
 
-func (f backupsFunc) Backup(ctx context.Context, _, _ string, w io.Writer) (client.Backup, error) {
-	return client.Backup{Cluster: "test"}, f(ctx, w)
+func (f backupsFunc) Backup(ctx context.Context, _, _ string, w io.Writer) (backupapi.Backup, error) {
+	return backupapi.Backup{Cluster: "test"}, f(ctx, w)
 }
 
-func (backupsFunc) InspectBackup(context.Context, string, io.Reader) (client.InspectedBackup, error) {
-	return client.InspectedBackup{}, errors.New("not asked for")
+func (backupsFunc) InspectBackup(context.Context, string, io.Reader) (backupapi.InspectedBackup, error) {
+	return backupapi.InspectedBackup{}, errors.New("not asked for")
 }
 
 // InspectBackup implements backupadmin.Backups: any bytes are good, with the one passphrase.
-func (b *box) InspectBackup(_ context.Context, passphrase string, r io.Reader) (client.InspectedBackup, error) {
+func (b *box) InspectBackup(_ context.Context, passphrase string, r io.Reader) (backupapi.InspectedBackup, error) {
 	n, err := io.Copy(io.Discard, r)
 	if err == nil && passphrase != goodPassphrase {
 		err = odb.Errorf(odb.Invalid, "read", "backup", "the passphrase does not open it")
 	}
-	return client.InspectedBackup{Backup: client.Backup{Cluster: "test", Parts: []client.BackupPart{}}, Bytes: n}, err
+	return backupapi.InspectedBackup{Backup: backupapi.Backup{Cluster: "test", Parts: []backupapi.BackupPart{}}, Bytes: n}, err
 }
 
 const goodPassphrase = "hush-umbrella-kiosk"
@@ -159,19 +159,19 @@ func TestInspectBackup(t *testing.T) {
 	send := func(role odb.Role, header ...string) reply {
 		return r.call(t, http.MethodPost, "/api/v1/backup/inspect", file, append([]string{"Authorization", "Bearer " + r.tokens[role], "Content-Type", "application/octet-stream"}, header...)...)
 	}
-	got := send(odb.Admin, client.PassphraseHeader, "hush%2Dumbrella-kiosk")
-	var in client.InspectedBackup
+	got := send(odb.Admin, backupapi.PassphraseHeader, "hush%2Dumbrella-kiosk")
+	var in backupapi.InspectedBackup
 	must(t, json.Unmarshal(got.body, &in))
 	if got.status != http.StatusOK || in.Cluster != "test" || in.Bytes != int64(len(file)) {
 		t.Errorf("%d %s", got.status, got.body)
 	}
-	if got := send(odb.Admin, client.PassphraseHeader, "hush-wrong-one"); got.status != http.StatusUnprocessableEntity || strings.Contains(string(got.body), "hush") {
+	if got := send(odb.Admin, backupapi.PassphraseHeader, "hush-wrong-one"); got.status != http.StatusUnprocessableEntity || strings.Contains(string(got.body), "hush") {
 		t.Errorf("a wrong passphrase: %d %s", got.status, got.body)
 	}
 	if got := send(odb.Admin); got.status != http.StatusBadRequest {
 		t.Errorf("no passphrase: %d %s", got.status, got.body)
 	}
-	if got := send(odb.Developer, client.PassphraseHeader, goodPassphrase); got.status != http.StatusForbidden {
+	if got := send(odb.Developer, backupapi.PassphraseHeader, goodPassphrase); got.status != http.StatusForbidden {
 		t.Errorf("a developer: %d %s", got.status, got.body)
 	}
 	if strings.Contains(r.log.String(), "hush") {

@@ -14,8 +14,11 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/backup/backupadmin"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
@@ -27,20 +30,20 @@ type schedules struct {
 
 func (s *schedules) Exclusive() *sync.Mutex { return &s.lock }
 
-func (*schedules) List(context.Context) ([]api.BackupSchedule, error) {
-	return []api.BackupSchedule{{Name: "nightly"}}, nil
+func (*schedules) List(context.Context) ([]backupapi.BackupSchedule, error) {
+	return []backupapi.BackupSchedule{{Name: "nightly"}}, nil
 }
 
-func (*schedules) Start(_ context.Context, name, _ string) (api.BackupSchedule, error) {
-	return api.BackupSchedule{Name: name}, nil
+func (*schedules) Start(_ context.Context, name, _ string) (backupapi.BackupSchedule, error) {
+	return backupapi.BackupSchedule{Name: name}, nil
 }
 
-func (*schedules) Resume(_ context.Context, name string) (api.BackupSchedule, error) {
-	return api.BackupSchedule{Name: name}, nil
+func (*schedules) Resume(_ context.Context, name string) (backupapi.BackupSchedule, error) {
+	return backupapi.BackupSchedule{Name: name}, nil
 }
 
-func (*schedules) Files(context.Context, string) ([]api.BackupFile, error) {
-	return []api.BackupFile{{Name: "intact"}}, nil
+func (*schedules) Files(context.Context, string) ([]backupapi.BackupFile, error) {
+	return []backupapi.BackupFile{{Name: "intact"}}, nil
 }
 
 const storedSize = 100_000
@@ -60,10 +63,10 @@ func (*schedules) Read(_ context.Context, _, file string, use func(io.Reader, in
 
 func backupScheduleCalls(t *testing.T, c *client.Client) {
 	t.Helper()
-	must2(c.BackupSchedules(t.Context()))(t)
-	must2(c.RunBackup(t.Context(), "nightly"))(t)
-	must2(c.ResumeBackup(t.Context(), "nightly"))(t)
-	must2(c.BackupFiles(t.Context(), "nightly"))(t)
+	must2(c.List(t.Context(), backupapi.ListBackupSchedules, wire.None{}))(t)
+	must2(c.Call(t.Context(), backupapi.RunBackup, wire.Name{Name: "nightly"}))(t)
+	must2(c.Call(t.Context(), backupapi.ResumeBackup, wire.Name{Name: "nightly"}))(t)
+	must2(c.List(t.Context(), backupapi.ListBackupFiles, wire.Name{Name: "nightly"}))(t)
 	must(t, c.DownloadBackup(t.Context(), "nightly", "intact", io.Discard))
 }
 
@@ -86,20 +89,22 @@ const (
 	nightlyYAML = "- {kind: backup, name: nightly, spec: {connection: vault, passphrase: " + goodPassphrase + "}}\n"
 )
 
-func documents(text string) []client.Document { return []client.Document{{Name: "b.yaml", Text: text}} }
+func documents(text string) []projectapi.Document {
+	return []projectapi.Document{{Name: "b.yaml", Text: text}}
+}
 
 func TestOnlyAdminsChangeBackupSchedules(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
-	apply := func(role odb.Role, text string) (client.Applied, error) {
-		return r.as(t, role).Apply(t.Context(), client.ApplyRequest{Documents: documents(text)})
+	apply := func(role odb.Role, text string) (revisionapi.Applied, error) {
+		return r.as(t, role).Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: documents(text)}))
 	}
 	before := must2(apply(odb.Developer, vaultYAML))(t).Revision
 	revision := must2(apply(odb.Admin, nightlyYAML))(t).Revision
 	exported := string(r.call(t, http.MethodGet, "/api/v1/export", "").body)
 	body := func(v any) string { return string(must2(json.Marshal(v))(t)) }
-	files := func(text string) string { return body(client.PlanRequest{Documents: documents(text)}) }
+	files := func(text string) string { return body(projectapi.PlanRequest{Documents: documents(text)}) }
 	const spec = `"spec":{"connection":"vault","passphrase":"` + goodPassphrase + `"}`
 	for name, request := range map[string][3]string{
 		"create":            {"POST", "definitions/backup", `{"name":"second",` + spec + `}`},
@@ -108,8 +113,8 @@ func TestOnlyAdminsChangeBackupSchedules(t *testing.T) {
 		"rename":            {"POST", "definitions/backup/nightly/rename", `{"name":"other"}`},
 		"delete":            {"DELETE", "definitions/backup/nightly", ""},
 		"apply":             {"POST", "apply", files(strings.Replace(exported, "connection: vault", "connection: vault\n  keep: 1", 1))},
-		"rollback":          {"POST", "rollback", body(client.RollbackRequest{Revision: before})},
-		"rollback, dry":     {"POST", "rollback", body(client.RollbackRequest{Revision: before, DryRun: true})},
+		"rollback":          {"POST", "rollback", body(revisionapi.RollbackRequest{Revision: before})},
+		"rollback, dry":     {"POST", "rollback", body(revisionapi.RollbackRequest{Revision: before, DryRun: true})},
 		"change connection": {"PUT", "definitions/outgoing/vault", `{"spec":{"type":"folder","folder":{"root":"elsewhere"}}}`},
 		"plan connection":   {"POST", "plan", files(strings.Replace(vaultYAML, "root: vault", "root: elsewhere", 1))},
 		"rename connection": {"POST", "definitions/outgoing/vault/rename", `{"name":"other"}`},
@@ -123,15 +128,15 @@ func TestOnlyAdminsChangeBackupSchedules(t *testing.T) {
 		t.Errorf("a developer applies the unchanged export: revision %d, want %d: %v", applied.Revision, revision, err)
 	}
 	must2(apply(odb.Developer, strings.ReplaceAll(vaultYAML, "vault", "unused")))(t)
-	must2(r.as(t, odb.Admin).Rollback(t.Context(), client.RollbackRequest{Revision: before}))(t)
+	must2(r.as(t, odb.Admin).Call(t.Context(), revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: before})))(t)
 }
 
 func TestBackupScheduleIsValidated(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
 	c := newRig(t).as(t, odb.Admin)
-	plan := func(text string) (client.Plan, error) {
-		return c.Plan(t.Context(), client.PlanRequest{Documents: documents(text)})
+	plan := func(text string) (projectapi.Plan, error) {
+		return c.Call(t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: documents(text)}))
 	}
 	for spec, pointer := range map[string]string{
 		"passphrase: hush-short":                          "/passphrase",

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 )
 
@@ -104,7 +105,7 @@ func (a *API) fail(c *endpoint.Call, err error) int {
 			"account", c.Caller.Account, "status", p.Status, "error", err.Error())
 	}
 	if c.Streaming {
-		c.Writer.Header().Set(api.BackupFailed, p.Detail)
+		c.Writer.Header().Set(backupapi.BackupFailed, p.Detail)
 		return p.Status
 	}
 	writeProblem(c.Writer, c.Request, p)

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/inventory"
@@ -24,6 +23,7 @@ import (
 	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -103,7 +103,7 @@ func changeWriter(cfg parts) *changeset.Writer {
 		Backlog: backlog.Checker{
 			Env:       cfg.Env,
 			Topics:    noBacklog{},
-			Consumers: func(context.Context) api.Consumers { return api.Consumers{} },
+			Consumers: func(context.Context) channelapi.Consumers { return channelapi.Consumers{} },
 			Needed:    func(context.Context) (map[string]map[string]int64, error) { return nil, nil },
 		},
 		Warnings: specwarnings.Checker{

@@ -10,6 +10,11 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/invocationapi"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/odb"
 )
 
@@ -19,8 +24,8 @@ func TestCheckPackages(t *testing.T) {
 	dev := r.as(t, odb.Developer)
 	before := r.running.Load().Revision()
 	entries := len(r.audited(t))
-	items := must2(dev.Check(t.Context(), client.CheckRequest{Packages: []client.Package{pack("good", "a.one", "x"), pack("bad", "b.one", "error here", "b.two", "y")}}))(t)
-	if len(items) != 2 || !items[0].OK || len(items[0].Changes) != 1 || items[0].Changes[0] != (client.ServiceChange{Op: "create", Service: "a.one"}) {
+	items := must2(dev.List(t.Context(), serviceapi.CheckPackages, wire.WithBody(serviceapi.CheckRequest{Packages: []api.Package{pack("good", "a.one", "x"), pack("bad", "b.one", "error here", "b.two", "y")}})))(t)
+	if len(items) != 2 || !items[0].OK || len(items[0].Changes) != 1 || items[0].Changes[0] != (serviceapi.ServiceChange{Op: "create", Service: "a.one"}) {
 		t.Fatalf("the good one is %+v", items)
 	}
 	if bad := items[1]; bad.OK || len(bad.Messages) != 1 || bad.Messages[0].Line != 3 || bad.Messages[0].File != "b.one" {
@@ -38,21 +43,21 @@ func TestCheckPackages(t *testing.T) {
 		}
 	}
 	// A service may have the name of the route.
-	problemOf(t, second(dev.Service(t.Context(), "check")), http.StatusNotFound)
+	problemOf(t, second(dev.Call(t.Context(), serviceapi.ShowService, wire.Name{Name: "check"})), http.StatusNotFound)
 }
 
 func TestPackageTests(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	dev := r.as(t, odb.Developer)
-	report := must2(dev.Test(t.Context(), client.TestRequest{Package: pack("p", "a.test.ts", "fine", "b.test.ts", "error: 1 is not 2")}))(t)
+	report := must2(dev.Call(t.Context(), serviceapi.TestPackage, wire.WithBody(serviceapi.TestRequest{Package: pack("p", "a.test.ts", "fine", "b.test.ts", "error: 1 is not 2")})))(t)
 	if report.OK || report.Passed != 1 || report.Failed != 1 || report.Tests[1].Error.Line != 2 || report.Tests[0].Line != 1 {
 		t.Errorf("report is %+v", report)
 	}
-	if one := must2(dev.Test(t.Context(), client.TestRequest{Package: pack("p", "a.test.ts", "fine", "b.test.ts", "error"), Filter: "a.test"}))(t); !one.OK || len(one.Tests) != 1 {
+	if one := must2(dev.Call(t.Context(), serviceapi.TestPackage, wire.WithBody(serviceapi.TestRequest{Package: pack("p", "a.test.ts", "fine", "b.test.ts", "error"), Filter: "a.test"})))(t); !one.OK || len(one.Tests) != 1 {
 		t.Errorf("with a filter it is %+v", one)
 	}
-	loud := must2(dev.Test(t.Context(), client.TestRequest{Package: pack("p", "a.test.ts", "loud")}))(t)
+	loud := must2(dev.Call(t.Context(), serviceapi.TestPackage, wire.WithBody(serviceapi.TestRequest{Package: pack("p", "a.test.ts", "loud")})))(t)
 	size := 0
 	for _, line := range loud.Tests[0].Log {
 		size += len(line)
@@ -81,13 +86,13 @@ func TestDeployOnTopOfAnother(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	dev := r.as(t, odb.Developer)
-	deploy := func(text, base string) (client.Deployed, error) {
-		return dev.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pack("hello", "hello.say", text)}, Base: map[string]string{"hello": base}})
+	deploy := func(text, base string) (serviceapi.Deployed, error) {
+		return dev.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pack("hello", "hello.say", text)}, Base: map[string]string{"hello": base}}))
 	}
 	one := must2(deploy("one", ""))(t).Packages[0].Hash
 	two := must2(deploy("two", one))(t).Packages[0].Hash
 	p := problemOf(t, second(deploy("three", one)), http.StatusConflict)
-	var now client.DeployedVersion
+	var now serviceapi.DeployedVersion
 	must(t, json.Unmarshal(p.Current, &now))
 	if now.Hash != two || now.By != "developer" || now.At.IsZero() || now.Package != "hello" || now.Service != "hello.say" {
 		t.Errorf("in force is %+v", now)
@@ -103,26 +108,26 @@ func TestCalls(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	view := r.as(t, odb.Viewer)
-	calls := must2(view.Calls(t.Context(), "demo.echo"))(t)
+	calls := must2(view.Call(t.Context(), serviceapi.ListCalls, wire.Name{Name: "demo.echo"}))(t)
 	if calls.Known || len(calls.Calls) != 0 || len(calls.Callers) != 0 || len(calls.Used) != 0 {
 		t.Errorf("calls of a compiled service are %+v", calls)
 	}
-	must2(r.as(t, odb.Developer).CreateDefinition(t.Context(), "channel", client.CreateDefinition{Name: "c", Spec: json.RawMessage(`{"transport":"http","path":"/echo","service":"demo.echo"}`)}))(t)
-	if used := must2(view.Calls(t.Context(), "demo.echo"))(t).Used; len(used) != 1 || used[0] != (client.Reference{Kind: "channel", Name: "c", Pointer: "/service"}) {
+	must2(r.as(t, odb.Developer).Call(t.Context(), definitionapi.CreateDefinitionOp, definitionapi.CreateDefinitionInput{Kind: "channel", Body: definitionapi.CreateDefinition{Name: "c", Spec: json.RawMessage(`{"transport":"http","path":"/echo","service":"demo.echo"}`)}}))(t)
+	if used := must2(view.Call(t.Context(), serviceapi.ListCalls, wire.Name{Name: "demo.echo"}))(t).Used; len(used) != 1 || used[0] != (api.Reference{Kind: "channel", Name: "c", Pointer: "/service"}) {
 		t.Errorf("it is used by %+v", used)
 	}
-	problemOf(t, second(view.Calls(t.Context(), "demo.none")), http.StatusNotFound)
+	problemOf(t, second(view.Call(t.Context(), serviceapi.ListCalls, wire.Name{Name: "demo.none"})), http.StatusNotFound)
 }
 
 func TestInvokeWithoutWaiting(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	op := r.as(t, odb.Operator)
-	ended := func(c *client.Client, cid string) client.Invocation {
+	ended := func(c *client.Client, cid string) invocationapi.Invocation {
 		t.Helper()
-		var seen client.Invocation
+		var seen invocationapi.Invocation
 		testkit.Eventually(t, "the call ends", func() bool {
-			seen = must2(c.Invocation(t.Context(), cid))(t)
+			seen = must2(c.Call(t.Context(), invocationapi.ShowInvocation, wire.ID{ID: cid}))(t)
 			return seen.State != "running"
 		})
 		return seen
@@ -148,9 +153,9 @@ func TestInvokeWithoutWaiting(t *testing.T) {
 	problemOf(t, second(op.Start(t.Context(), "demo.none", nil, "")), http.StatusNotFound)
 	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "other", Role: odb.Operator}))
 	other := r.with(t, r.mint(t, "other", odb.Operator, time.Time{}))
-	problemOf(t, second(other.Invocation(t.Context(), "later-0001")), http.StatusNotFound)
-	problemOf(t, second(r.as(t, odb.Viewer).Invocation(t.Context(), "later-0001")), http.StatusForbidden)
-	problemOf(t, second(op.Invocation(t.Context(), "never-was")), http.StatusNotFound)
+	problemOf(t, second(other.Call(t.Context(), invocationapi.ShowInvocation, wire.ID{ID: "later-0001"})), http.StatusNotFound)
+	problemOf(t, second(r.as(t, odb.Viewer).Call(t.Context(), invocationapi.ShowInvocation, wire.ID{ID: "later-0001"})), http.StatusForbidden)
+	problemOf(t, second(op.Call(t.Context(), invocationapi.ShowInvocation, wire.ID{ID: "never-was"})), http.StatusNotFound)
 }
 
 func FuzzCheckRequest(f *testing.F) {

@@ -8,7 +8,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,8 +22,8 @@ func TestClaim(t *testing.T) {
 		t.Errorf("the code is %+v", code)
 	}
 	stranger := r.with(t, "")
-	claim := func(code, name, password string) (client.Claimed, error) {
-		return stranger.Claim(t.Context(), client.Claim{Code: code, Name: name, Password: password})
+	claim := func(code, name, password string) (signinapi.Claimed, error) {
+		return stranger.Call(t.Context(), signinapi.ClaimOp, wire.WithBody(signinapi.Claim{Code: code, Name: name, Password: password}))
 	}
 	problemOf(t, second(claim("AAAA-BBBB-CCCC", "", "long enough")), 403)
 	problemOf(t, second(claim("", "", "long enough")), 403)
@@ -35,7 +37,7 @@ func TestClaim(t *testing.T) {
 	if got.Account != "admin" || got.Role != odb.Admin || got.Expires == nil || !strings.HasPrefix(got.Token, "sb_") {
 		t.Errorf("claimed %+v", got)
 	}
-	if me := must2(r.with(t, got.Token).Me(t.Context()))(t); me.Account != "admin" || me.Role != odb.Admin {
+	if me := must2(r.with(t, got.Token).Call(t.Context(), signinapi.GetMe, wire.None{}))(t); me.Account != "admin" || me.Role != odb.Admin {
 		t.Errorf("the token is of %+v", me)
 	}
 	if _, me, _ := browser(t, r, "admin", "long enough"); me.Account != "admin" {
@@ -43,7 +45,7 @@ func TestClaim(t *testing.T) {
 	}
 	for name, err := range map[string]error{
 		"again":    second(claim(code.Code, "", "long enough")),
-		"new code": second(r.with(t, r.local).NewClaimCode(t.Context())),
+		"new code": second(r.with(t, r.local).Call(t.Context(), signinapi.NewClaimCode, wire.None{})),
 	} {
 		if p := problemOf(t, err, 409); !strings.Contains(p.Detail, "already claimed") {
 			t.Errorf("%s: %q", name, p.Detail)
@@ -59,12 +61,14 @@ func TestClaimCodeEnds(t *testing.T) {
 	t.Parallel()
 	tests := map[string]func(t *testing.T, r *rig){
 		"time": func(_ *testing.T, r *rig) { r.clock.advance(61 * time.Minute) },
-		"new":  func(t *testing.T, r *rig) { must2(r.with(t, r.local).NewClaimCode(t.Context()))(t) },
+		"new": func(t *testing.T, r *rig) {
+			must2(r.with(t, r.local).Call(t.Context(), signinapi.NewClaimCode, wire.None{}))(t)
+		},
 		"wrong": func(t *testing.T, r *rig) {
 			for range 10 {
-				problemOf(t, second(r.with(t, "").Claim(t.Context(), client.Claim{Code: "AAAA", Password: "long enough"})), 403)
+				problemOf(t, second(r.with(t, "").Call(t.Context(), signinapi.ClaimOp, wire.WithBody(signinapi.Claim{Code: "AAAA", Password: "long enough"}))), 403)
 			}
-			problemOf(t, second(r.with(t, "").Claim(t.Context(), client.Claim{Code: "AAAA", Password: "long enough"})), 429)
+			problemOf(t, second(r.with(t, "").Call(t.Context(), signinapi.ClaimOp, wire.WithBody(signinapi.Claim{Code: "AAAA", Password: "long enough"}))), 429)
 			r.clock.advance(20 * time.Minute) // the address need not wait any more
 		},
 		"none": nil,
@@ -79,12 +83,12 @@ func TestClaimCodeEnds(t *testing.T) {
 				code = must2(r.api.Access().NewClaimCode(t.Context()))(t).Code
 				end(t, r)
 			}
-			p := problemOf(t, second(r.with(t, "").Claim(t.Context(), client.Claim{Code: code, Password: "long enough"})), 403)
+			p := problemOf(t, second(r.with(t, "").Call(t.Context(), signinapi.ClaimOp, wire.WithBody(signinapi.Claim{Code: code, Password: "long enough"}))), 403)
 			if want := map[bool]string{true: "incorrect code", false: "--new-code"}[name == "new"]; !strings.Contains(p.Detail, want) {
 				t.Errorf("%q, want %q", p.Detail, want)
 			}
 			fresh := must2(r.api.Access().NewClaimCode(t.Context()))(t)
-			got := must2(r.with(t, "").Claim(t.Context(), client.Claim{Code: fresh.Code, Name: "ann", Password: "long enough"}))(t)
+			got := must2(r.with(t, "").Call(t.Context(), signinapi.ClaimOp, wire.WithBody(signinapi.Claim{Code: fresh.Code, Name: "ann", Password: "long enough"})))(t)
 			if got.Account != "ann" || got.Role != odb.Admin {
 				t.Errorf("claimed %+v", got)
 			}
@@ -103,7 +107,7 @@ func TestClaimsAtOnce(t *testing.T) {
 	for i := range errs {
 		c := r.with(t, "")
 		wg.Go(func() {
-			_, errs[i] = c.Claim(t.Context(), client.Claim{Code: code, Name: string(rune('a' + i)), Password: "long enough"})
+			_, errs[i] = c.Call(t.Context(), signinapi.ClaimOp, wire.WithBody(signinapi.Claim{Code: code, Name: string(rune('a' + i)), Password: "long enough"}))
 		})
 	}
 	wg.Wait()
@@ -126,8 +130,8 @@ func TestClaimAfterPassword(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	code := must2(r.api.Access().NewClaimCode(t.Context()))(t).Code
-	must2(r.as(t, odb.Admin).CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Viewer, Password: "long enough"}))(t)
-	problemOf(t, second(r.with(t, "").Claim(t.Context(), client.Claim{Code: code, Password: "long enough"})), 409)
+	must2(r.as(t, odb.Admin).Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Viewer, Password: "long enough"})))(t)
+	problemOf(t, second(r.with(t, "").Call(t.Context(), signinapi.ClaimOp, wire.WithBody(signinapi.Claim{Code: code, Password: "long enough"}))), 409)
 	if got := r.call(t, "POST", "/api/v1/claim", `{"code":"x","password":"y"}`, "Authorization", "", "Origin", "https://evil.example"); got.status != 403 {
 		t.Errorf("from another site: %d", got.status)
 	}

@@ -22,6 +22,9 @@ import (
 	"signalbox.internal/node/internal/telemetry/diagnostics/supportadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
 	"signalbox.internal/node/internal/telemetry/timeseries/timeseriesadmin"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/flowapi"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/node/wire/pauseapi"
 	"signalbox.internal/odb"
 )
@@ -75,8 +78,8 @@ func clusterRoutes(cfg parts) []endpoint.Route {
 	)
 }
 
-func emptyFlow(context.Context) api.Flow {
-	return api.Flow{Nodes: []api.FlowNode{}, Edges: []api.FlowEdge{}, Coverage: api.Coverage{Missing: []string{}}}
+func emptyFlow(context.Context) flowapi.Flow {
+	return flowapi.Flow{Nodes: []flowapi.FlowNode{}, Edges: []flowapi.FlowEdge{}, Coverage: api.Coverage{Missing: []string{}}}
 }
 
 // noStoredMessages is an ODB without encrypted messages.
@@ -89,11 +92,11 @@ func (noStoredMessages) Prune(context.Context) (int, error) { return 0, nil }
 // goodHealth is a health model without rules, findings or buffered readings.
 type goodHealth struct{ nodeadmin.Buffers }
 
-func (goodHealth) Summary(context.Context) api.ClusterHealth {
-	return api.ClusterHealth{State: api.HealthOK, Findings: []api.Finding{}}
+func (goodHealth) Summary(context.Context) healthapi.ClusterHealth {
+	return healthapi.ClusterHealth{State: healthapi.HealthOK, Findings: []healthapi.Finding{}}
 }
 
-func (goodHealth) Rules() []api.AlertRule { return []api.AlertRule{} }
+func (goodHealth) Rules() []alertapi.AlertRule { return []alertapi.AlertRule{} }
 
 func (goodHealth) RecordBuffers(context.Context, odb.Leases, string) ([]string, error) {
 	return nil, nil
@@ -114,11 +117,11 @@ func alertHandlers(cfg parts) alertadmin.Handlers {
 // notPaused is a cluster that is running.
 type notPaused struct{ pauseadmin.Pause }
 
-func (notPaused) Summary() *api.ClusterPause { return nil }
+func (notPaused) Summary() *pauseapi.ClusterPause { return nil }
 
-func (notPaused) Review(context.Context) api.ClusterPause { return api.ClusterPause{} }
+func (notPaused) Review(context.Context) pauseapi.ClusterPause { return pauseapi.ClusterPause{} }
 
-func (notPaused) Resume(context.Context, api.ResumeCluster) error { return nil }
+func (notPaused) Resume(context.Context, pauseapi.ResumeCluster) error { return nil }
 
 func (notPaused) Decide(context.Context, pauseapi.RestoreDecision) (pauseapi.RestoreDecided, error) {
 	return pauseapi.RestoreDecided{}, nil

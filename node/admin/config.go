@@ -6,9 +6,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/access"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // Config has what every route needs. The fields are required unless stated otherwise.
@@ -18,8 +18,8 @@ type Config struct {
 	Access *access.Manager  // identifies callers
 	Audit  Audit
 
-	Away     func() bool     // reports whether the ODB is unavailable
-	ODBState func() api.Part // must not wait for other nodes
+	Away     func() bool           // reports whether the ODB is unavailable
+	ODBState func() statusapi.Part // must not wait for other nodes
 
 	// Authorities returns the SHA-256 hashes of the CAs that the cluster trusts, the issuing one first.
 	// Every response lists them. It may be nil.

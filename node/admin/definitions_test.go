@@ -12,6 +12,13 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -19,9 +26,9 @@ func channelSpec(path string) json.RawMessage {
 	return json.RawMessage(fmt.Sprintf(`{"path":%q,"service":"demo.echo"}`, path))
 }
 
-func create(t *testing.T, c *client.Client, kind, name, spec string) client.Written {
+func create(t *testing.T, c *client.Client, kind, name, spec string) definitionapi.Written {
 	t.Helper()
-	return must2(c.CreateDefinition(t.Context(), kind, client.CreateDefinition{Name: name, Spec: json.RawMessage(spec)}))(t)
+	return must2(c.Call(t.Context(), definitionapi.CreateDefinitionOp, definitionapi.CreateDefinitionInput{Kind: kind, Body: definitionapi.CreateDefinition{Name: name, Spec: json.RawMessage(spec)}}))(t)
 }
 
 func TestDefinitionLife(t *testing.T) {
@@ -29,7 +36,7 @@ func TestDefinitionLife(t *testing.T) {
 	r := newRig(t)
 	ctx, dev := t.Context(), r.as(t, odb.Developer)
 
-	made, err := dev.CreateDefinition(ctx, "channel", client.CreateDefinition{Name: " orders.create ", Spec: channelSpec("/orders"), Reason: "first"})
+	made, err := dev.Call(ctx, definitionapi.CreateDefinitionOp, definitionapi.CreateDefinitionInput{Kind: "channel", Body: definitionapi.CreateDefinition{Name: " orders.create ", Spec: channelSpec("/orders"), Reason: "first"}})
 	must(t, err)
 	if made.Name != "orders.create" || made.Version != 1 || !made.Changed || !made.Running || made.ID == "" || made.Updated.IsZero() {
 		t.Errorf("created %+v", made)
@@ -37,7 +44,7 @@ func TestDefinitionLife(t *testing.T) {
 	if got := r.running.Load().Revision(); got != made.Revision {
 		t.Errorf("the node runs revision %d, want %d", got, made.Revision)
 	}
-	got := must2(dev.Definition(ctx, "channel", "orders.create"))(t)
+	got := must2(dev.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "orders.create"}))(t)
 	if string(got.Spec) != `{"path":"/orders","service":"demo.echo"}` {
 		t.Errorf("spec is %s", got.Spec)
 	}
@@ -50,11 +57,11 @@ func TestDefinitionLife(t *testing.T) {
 	if same.Changed || same.Version != 2 || same.Revision != changed.Revision || !same.Running {
 		t.Errorf("the same spec again gave %+v", same)
 	}
-	renamed := must2(dev.RenameDefinition(ctx, changed.Definition, client.RenameDefinition{Name: "orders.new", Reason: "shorter"}))(t)
+	renamed := must2(dev.RenameDefinition(ctx, changed.Definition, definitionapi.RenameDefinition{Name: "orders.new", Reason: "shorter"}))(t)
 	if renamed.Name != "orders.new" || renamed.Version != 3 || renamed.ID != made.ID {
 		t.Errorf("renamed %+v", renamed)
 	}
-	history := must2(dev.DefinitionHistory(ctx, "channel", "orders.new", client.HistoryQuery{}))(t)
+	history := must2(dev.Call(ctx, revisionapi.DefinitionHistory, revisionapi.DefinitionHistoryInput{Kind: "channel", Name: "orders.new"}))(t)
 	var ops []string
 	for _, h := range history.Items {
 		ops = append(ops, string(h.Changes[0].Op)+" "+h.Reason+" by "+h.Actor+" ("+h.Source+")")
@@ -70,12 +77,12 @@ func TestDefinitionLife(t *testing.T) {
 	if len(gone.Changes) != 1 || gone.Changes[0].Op != odb.Delete || !gone.Running {
 		t.Errorf("deleted %+v", gone)
 	}
-	last := must2(dev.History(ctx, client.HistoryQuery{Limit: 1}))(t).Items[0]
+	last := must2(dev.Call(ctx, revisionapi.History, revisionapi.HistoryInput{Limit: 1}))(t).Items[0]
 	if last.Reason != "zbędny, naprawdę & koniec" {
 		t.Errorf("reason is %q", last.Reason)
 	}
-	problemOf(t, second(dev.Definition(ctx, "channel", "orders.new")), http.StatusNotFound)
-	if got := must2(dev.DefinitionHistory(ctx, "channel", "orders.new", client.HistoryQuery{}))(t); len(got.Items) != 4 {
+	problemOf(t, second(dev.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "orders.new"})), http.StatusNotFound)
+	if got := must2(dev.Call(ctx, revisionapi.DefinitionHistory, revisionapi.DefinitionHistoryInput{Kind: "channel", Name: "orders.new"}))(t); len(got.Items) != 4 {
 		t.Errorf("the history of a deleted definition has %d revisions, want 4", len(got.Items))
 	}
 }
@@ -89,8 +96,8 @@ func TestStaleWritesAreConflicts(t *testing.T) {
 	ctx := t.Context()
 	ann, bob := r.as(t, odb.Developer), r.as(t, odb.Admin)
 	create(t, ann, "channel", "c", `{"path":"/c","service":"demo.echo"}`)
-	mine := must2(ann.Definition(ctx, "channel", "c"))(t)
-	his := must2(bob.Definition(ctx, "channel", "c"))(t)
+	mine := must2(ann.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "c"}))(t)
+	his := must2(bob.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "c"}))(t)
 	his.Spec = channelSpec("/bob")
 	must2(bob.UpdateDefinition(ctx, his, ""))(t)
 
@@ -98,8 +105,8 @@ func TestStaleWritesAreConflicts(t *testing.T) {
 	stale := map[string]error{
 		"update":  second(ann.UpdateDefinition(ctx, mine, "")),
 		"delete":  second(ann.DeleteDefinition(ctx, mine, "")),
-		"rename":  second(ann.RenameDefinition(ctx, mine, client.RenameDefinition{Name: "d"})),
-		"create":  second(ann.CreateDefinition(ctx, "channel", client.CreateDefinition{Name: "c", Spec: mine.Spec})),
+		"rename":  second(ann.RenameDefinition(ctx, mine, definitionapi.RenameDefinition{Name: "d"})),
+		"create":  second(ann.Call(ctx, definitionapi.CreateDefinitionOp, definitionapi.CreateDefinitionInput{Kind: "channel", Body: definitionapi.CreateDefinition{Name: "c", Spec: mine.Spec}})),
 		"put new": second(ann.UpdateDefinition(ctx, odb.Definition{Kind: "channel", Name: "c", Spec: mine.Spec}, "")),
 	}
 	for name, err := range stale {
@@ -109,7 +116,7 @@ func TestStaleWritesAreConflicts(t *testing.T) {
 			t.Errorf("%s: current is %s", name, p.Current)
 		}
 	}
-	if got := must2(ann.Definition(ctx, "channel", "c"))(t); !strings.Contains(string(got.Spec), "/bob") {
+	if got := must2(ann.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "c"}))(t); !strings.Contains(string(got.Spec), "/bob") {
 		t.Errorf("the first change was overwritten: %s", got.Spec)
 	}
 }
@@ -222,7 +229,7 @@ func TestNamesOfAllSorts(t *testing.T) {
 	dev := r.as(t, odb.Developer)
 	for i, name := range []string{"Zażółć gęślą jaźń", "a+b@c:d (e)", "1.2_3-4", "日本"} {
 		made := create(t, dev, "channel", name, string(channelSpec(fmt.Sprintf("/n%d", i))))
-		got := must2(dev.Definition(t.Context(), "channel", name))(t)
+		got := must2(dev.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: name}))(t)
 		if got.Name != name || got.ID != made.ID {
 			t.Errorf("got %q back as %q", name, got.Name)
 		}
@@ -243,25 +250,25 @@ func TestRenameFollowsReferencesAndSecrets(t *testing.T) {
 	sec := create(t, dev, "security", "partner", `{"type":"basic","username":"u","password":"correct horse"}`)
 	create(t, dev, "channel", "c", `{"path":"/c","service":"demo.echo","security":["partner"]}`)
 
-	refs := must2(dev.References(ctx, "security", "partner"))(t)
-	if len(refs) != 1 || refs[0] != (client.Reference{Kind: "channel", Name: "c", Pointer: "/security/0"}) {
+	refs := must2(dev.List(ctx, definitionapi.ListReferences, definitionapi.Key{Kind: "security", Name: "partner"}))(t)
+	if len(refs) != 1 || refs[0] != (api.Reference{Kind: "channel", Name: "c", Pointer: "/security/0"}) {
 		t.Errorf("references are %+v", refs)
 	}
 	p := problemOf(t, second(dev.DeleteDefinition(ctx, sec.Definition, "")), http.StatusConflict)
 	if !strings.Contains(p.Detail, "c") {
 		t.Errorf("detail %q does not name the channel", p.Detail)
 	}
-	renamed := must2(dev.RenameDefinition(ctx, sec.Definition, client.RenameDefinition{Name: "partners"}))(t)
-	if got := must2(dev.Definition(ctx, "channel", "c"))(t); !strings.Contains(string(got.Spec), `["partners"]`) || got.Version != 2 {
+	renamed := must2(dev.RenameDefinition(ctx, sec.Definition, definitionapi.RenameDefinition{Name: "partners"}))(t)
+	if got := must2(dev.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "c"}))(t); !strings.Contains(string(got.Spec), `["partners"]`) || got.Version != 2 {
 		t.Errorf("the channel did not follow: %s", got.Spec)
 	}
 	spec := must2(odb.Decode("security", renamed.Spec))(t).(*odb.SecuritySpec)
 	if clear, err := r.sealer.Open("security", "partners", "/password", spec.Password); err != nil || clear != "correct horse" {
 		t.Errorf("the secret opens to %q, %v", clear, err)
 	}
-	problemOf(t, second(dev.RenameDefinition(ctx, renamed.Definition, client.RenameDefinition{Name: "a/b"})), 422)
+	problemOf(t, second(dev.RenameDefinition(ctx, renamed.Definition, definitionapi.RenameDefinition{Name: "a/b"})), 422)
 	other := create(t, dev, "security", "other", `{"type":"apikey","key":"12345678"}`)
-	problemOf(t, second(dev.RenameDefinition(ctx, other.Definition, client.RenameDefinition{Name: "partners"})), 409)
+	problemOf(t, second(dev.RenameDefinition(ctx, other.Definition, definitionapi.RenameDefinition{Name: "partners"})), 409)
 }
 
 func TestListPages(t *testing.T) {
@@ -269,42 +276,42 @@ func TestListPages(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	ctx, dev := t.Context(), r.as(t, odb.Developer)
-	var docs []client.Document
+	var docs []projectapi.Document
 	for i := range 25 {
-		docs = append(docs, client.Document{Name: "f", Text: fmt.Sprintf("kind: channel\nname: c%02d\nspec: {path: /p%02d, service: demo.echo, description: 'Note <%d> & co'}\n", i, i, i)})
+		docs = append(docs, projectapi.Document{Name: "f", Text: fmt.Sprintf("kind: channel\nname: c%02d\nspec: {path: /p%02d, service: demo.echo, description: 'Note <%d> & co'}\n", i, i, i)})
 	}
-	must2(dev.Apply(ctx, client.ApplyRequest{Documents: docs}))(t)
-	c7 := must2(dev.Definition(ctx, "channel", "c07"))(t)
+	must2(dev.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: docs})))(t)
+	c7 := must2(dev.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "c07"}))(t)
 	c7.Spec = channelSpec("/seven")
 	must2(dev.UpdateDefinition(ctx, c7, ""))(t)
 
 	for _, sort := range []string{"", "name", "-name", "updated", "-updated", "version", "-version"} {
-		whole := must2(dev.Definitions(ctx, "channel", client.Query{Sort: sort, Limit: 1000}))(t)
-		paged := must2(dev.AllDefinitions(ctx, "channel", client.Query{Sort: sort, Limit: 4}))(t)
+		whole := must2(dev.Call(ctx, definitionapi.ListDefinitions, definitionapi.ListDefinitionsInput{Kind: "channel", Sort: sort, Limit: 1000}))(t)
+		paged := must2(dev.AllDefinitions(ctx, definitionapi.ListDefinitionsInput{Kind: "channel", Sort: sort, Limit: 4}))(t)
 		if len(whole.Items) != 25 || whole.Next != "" || !slices.EqualFunc(whole.Items, paged, func(a, b odb.Definition) bool { return a.ID == b.ID }) {
 			t.Errorf("sort %q: pages differ from the whole", sort)
 		}
 	}
 	first := func(sort string) string {
-		return must2(dev.Definitions(ctx, "channel", client.Query{Sort: sort, Limit: 1}))(t).Items[0].Name
+		return must2(dev.Call(ctx, definitionapi.ListDefinitions, definitionapi.ListDefinitionsInput{Kind: "channel", Sort: sort, Limit: 1}))(t).Items[0].Name
 	}
 	if first("-name") != "c24" || first("-version") != "c07" || first("-updated") != "c07" {
 		t.Errorf("orders begin with %s, %s, %s", first("-name"), first("-version"), first("-updated"))
 	}
 	for text, want := range map[string]int{"C1": 10, "/P0": 9, "seven": 1, "note <3> &": 1, "description": 0, "nowhere": 0, `"`: 0} {
-		if got := must2(dev.AllDefinitions(ctx, "channel", client.Query{Text: text}))(t); len(got) != want {
+		if got := must2(dev.AllDefinitions(ctx, definitionapi.ListDefinitionsInput{Kind: "channel", Q: text}))(t); len(got) != want {
 			t.Errorf("q=%s finds %d, want %d", text, len(got), want)
 		}
 	}
-	page := must2(dev.Definitions(ctx, "channel", client.Query{Sort: "name", Limit: 3}))(t)
-	problemOf(t, second(dev.Definitions(ctx, "channel", client.Query{Sort: "-name", After: page.Next})), 400)
+	page := must2(dev.Call(ctx, definitionapi.ListDefinitions, definitionapi.ListDefinitionsInput{Kind: "channel", Sort: "name", Limit: 3}))(t)
+	problemOf(t, second(dev.Call(ctx, definitionapi.ListDefinitions, definitionapi.ListDefinitionsInput{Kind: "channel", Sort: "-name", After: page.Next})), 400)
 }
 
 func TestKinds(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
 	r := newRig(t)
-	kinds := must2(r.as(t, odb.Viewer).Kinds(t.Context()))(t)
+	kinds := must2(r.as(t, odb.Viewer).List(t.Context(), definitionapi.ListKinds, wire.None{}))(t)
 	var names []string
 	for _, k := range kinds {
 		names = append(names, k.Name)
@@ -316,11 +323,11 @@ func TestKinds(t *testing.T) {
 	if !slices.Equal(names, odb.KindNames()) {
 		t.Errorf("kinds are %v, want %v", names, odb.KindNames())
 	}
-	one := must2(r.as(t, odb.Viewer).Kind(t.Context(), "service"))(t)
+	one := must2(r.as(t, odb.Viewer).Call(t.Context(), definitionapi.ShowKind, definitionapi.ShowKindInput{Kind: "service"}))(t)
 	if one.Count != 7 {
 		t.Errorf("there are %d services, want 7", one.Count)
 	}
-	problemOf(t, second(r.as(t, odb.Viewer).Kind(t.Context(), "chanel")), 404)
+	problemOf(t, second(r.as(t, odb.Viewer).Call(t.Context(), definitionapi.ShowKind, definitionapi.ShowKindInput{Kind: "chanel"})), 404)
 }
 
 // What is not in force is told to whoever wrote it.
@@ -332,11 +339,11 @@ func TestWriteTellsOfProblems(t *testing.T) {
 	if !made.Running || len(made.Problems) != 1 || made.Problems[0].Name != "ghost" || made.Problems[0].Reason == "" {
 		t.Errorf("written %+v", made)
 	}
-	listed := must2(dev.Problems(t.Context()))(t)
-	if len(listed) != 1 || listed[0] != (client.NodeProblem{Node: "node-1", Problem: made.Problems[0]}) {
+	listed := must2(dev.List(t.Context(), statusapi.ListProblems, wire.None{}))(t)
+	if len(listed) != 1 || listed[0] != (statusapi.NodeProblem{Node: "node-1", Problem: made.Problems[0]}) {
 		t.Errorf("problems are %+v", listed)
 	}
-	if s := must2(dev.Service(t.Context(), "ghost"))(t); s.Running || s.Problem == "" {
+	if s := must2(dev.Call(t.Context(), serviceapi.ShowService, wire.Name{Name: "ghost"}))(t); s.Running || s.Problem == "" {
 		t.Errorf("service is %+v", s)
 	}
 }
@@ -361,7 +368,7 @@ func TestUnknownPlaces(t *testing.T) {
 			t.Errorf("%s is %q", name, got.header.Get(name))
 		}
 	}
-	if _, err := r.as(t, odb.Viewer).Definition(t.Context(), "channel", "none"); !errors.As(err, new(*client.Problem)) {
+	if _, err := r.as(t, odb.Viewer).Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "none"}); !errors.As(err, new(*api.Problem)) {
 		t.Errorf("error is %v", err)
 	}
 }

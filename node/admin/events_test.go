@@ -9,8 +9,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,13 +23,13 @@ func TestEventsOverHTTP(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	ctx, view := t.Context(), r.as(t, odb.Viewer)
-	now := must2(view.Events(ctx, ""))(t)
+	now := must2(view.Call(ctx, statusapi.GetEvents, statusapi.EventsInput{}))(t)
 	if len(now.Events) != 0 || now.Cursor == "" || now.Reset {
 		t.Fatalf("the first look gives %+v", now)
 	}
-	waited := make(chan client.Events, 1)
+	waited := make(chan statusapi.Events, 1)
 	go func() {
-		got, err := view.Events(ctx, now.Cursor)
+		got, err := view.Call(ctx, statusapi.GetEvents, statusapi.EventsInput{After: now.Cursor})
 		if err != nil {
 			t.Error(err)
 		}
@@ -37,14 +40,14 @@ func TestEventsOverHTTP(t *testing.T) {
 	if len(got.Events) != 1 || got.Events[0].Type != events.Revision || got.Events[0].Revision != made.Revision || got.Events[0].Actor != "developer" {
 		t.Errorf("events are %+v", got)
 	}
-	r.events.Publish(client.Event{Type: events.Revision, Revision: made.Revision}) // the reconciler tells it too
-	must2(r.as(t, odb.Developer).Deploy(ctx, client.DeployRequest{Packages: []client.Package{pack("p", "p.a", "x")}}))(t)
-	next := must2(view.Events(ctx, got.Cursor))(t)
+	r.events.Publish(statusapi.Event{Type: events.Revision, Revision: made.Revision}) // the reconciler tells it too
+	must2(r.as(t, odb.Developer).Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pack("p", "p.a", "x")}})))(t)
+	next := must2(view.Call(ctx, statusapi.GetEvents, statusapi.EventsInput{After: got.Cursor}))(t)
 	if len(next.Events) != 1 || next.Events[0].Type != events.Deploy || next.Events[0].Text != "p" {
 		t.Errorf("then %+v", next)
 	}
 	for _, cursor := range []string{"nonsense", "00000000-1", got.Cursor + "9"} {
-		if e := must2(view.Events(ctx, cursor))(t); !e.Reset || e.Cursor != next.Cursor {
+		if e := must2(view.Call(ctx, statusapi.GetEvents, statusapi.EventsInput{After: cursor}))(t); !e.Reset || e.Cursor != next.Cursor {
 			t.Errorf("cursor %q gives %+v", cursor, e)
 		}
 	}
@@ -55,7 +58,7 @@ func TestEventsWait(t *testing.T) {
 	testkit.Bubble(t, func(t *testing.T) {
 		e := events.New(nil)
 		cursor := e.After(t.Context(), "").Cursor
-		got := make(chan client.Events, 1)
+		got := make(chan statusapi.Events, 1)
 		wait := func(limit time.Duration) {
 			ctx, cancel := context.WithTimeout(t.Context(), limit)
 			defer cancel()
@@ -68,7 +71,7 @@ func TestEventsWait(t *testing.T) {
 		}
 		go wait(time.Minute)
 		synctest.Wait()
-		e.Publish(client.Event{Type: events.Problems})
+		e.Publish(statusapi.Event{Type: events.Problems})
 		if r := <-got; len(r.Events) != 1 || r.Events[0].At.IsZero() {
 			t.Errorf("woken by %+v", r)
 		}
@@ -82,7 +85,7 @@ func TestEventsWait(t *testing.T) {
 		}
 		go wait(time.Minute)
 		<-got // at once
-		e.Publish(client.Event{Type: events.Problems})
+		e.Publish(statusapi.Event{Type: events.Problems})
 		if since := time.Since(start); since != 25*time.Second {
 			t.Errorf("%s went by, want 25s", since)
 		}
@@ -95,7 +98,7 @@ func TestEventsAreBounded(t *testing.T) {
 	e := events.New(nil)
 	first := e.After(t.Context(), "").Cursor
 	for i := range 1500 {
-		e.Publish(client.Event{Type: events.Deploy, Text: fmt.Sprint(i)})
+		e.Publish(statusapi.Event{Type: events.Deploy, Text: fmt.Sprint(i)})
 	}
 	if got := e.After(t.Context(), first); !got.Reset || len(got.Events) != 0 {
 		t.Errorf("too far behind gives %d events, reset %t", len(got.Events), got.Reset)

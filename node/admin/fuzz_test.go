@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -76,7 +76,7 @@ func fuzzBody(f *testing.F, path string, seeds ...string) {
 			t.Fatalf("answer is %d %s", w.Code, w.Body)
 		}
 		if w.Code >= 400 {
-			var p client.Problem
+			var p api.Problem
 			if err := json.Unmarshal(w.Body.Bytes(), &p); err != nil || p.Code == "" || p.Status != w.Code {
 				t.Fatalf("problem is %s", w.Body)
 			}

@@ -18,7 +18,13 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/identity"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -76,7 +82,7 @@ console_urls: ["https://console.example:8183"], roles: {readers: viewer, admins:
 
 func (m *mockProvider) define(more string) {
 	m.t.Helper()
-	must2(m.as(m.t, odb.Admin).Apply(m.t.Context(), client.ApplyRequest{Documents: documents(m.yaml(more))}))(m.t)
+	must2(m.as(m.t, odb.Admin).Call(m.t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: documents(m.yaml(more))})))(m.t)
 }
 
 func (m *mockProvider) behave(b behavior) {
@@ -130,29 +136,29 @@ func (m *mockProvider) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // start returns the request that finishes a new flow correctly.
-func (m *mockProvider) start() (client.FinishOIDC, error) {
-	flow, err := m.with(m.t, "").StartOIDC(m.t.Context(), client.StartOIDC{Identity: "company", RedirectURI: loopbackRedirect})
+func (m *mockProvider) start() (signinapi.FinishOIDC, error) {
+	flow, err := m.with(m.t, "").StartOIDC(m.t.Context(), base.StartOIDC{Identity: "company", RedirectURI: loopbackRedirect})
 	query := must2(url.Parse(flow.URL))(m.t).Query()
-	return client.FinishOIDC{Flow: flow.Flow, Response: "state=" + query.Get("state") + "&code=" + query.Get("nonce"), Token: true}, err
+	return signinapi.FinishOIDC{Flow: flow.Flow, Response: "state=" + query.Get("state") + "&code=" + query.Get("nonce"), Token: true}, err
 }
 
-func (m *mockProvider) signIn(change func(*client.FinishOIDC)) (client.Me, error) {
+func (m *mockProvider) signIn(change func(*signinapi.FinishOIDC)) (signinapi.Me, error) {
 	finish, err := m.start()
 	if err != nil {
-		return client.Me{}, err
+		return signinapi.Me{}, err
 	}
 	if change != nil {
 		change(&finish)
 	}
-	return m.with(m.t, "").FinishOIDC(m.t.Context(), finish)
+	return m.with(m.t, "").Call(m.t.Context(), signinapi.FinishOIDCOp, wire.WithBody(finish))
 }
 
-func renewably(in *client.FinishOIDC) { in.Renewal = renewalSecret(0) }
+func renewably(in *signinapi.FinishOIDC) { in.Renewal = renewalSecret(0) }
 
 // wantRejected checks the response and the last entry of the audit log, and lets the delay after failures pass.
 func (m *mockProvider) wantRejected(name string, err error, reason string) {
 	m.t.Helper()
-	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusUnauthorized || !strings.Contains(p.Detail, reason) {
+	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusUnauthorized || !strings.Contains(p.Detail, reason) {
 		m.t.Errorf("%s: got %v, want 401 with %q", name, err, reason)
 	}
 	entries := m.audited(m.t)
@@ -213,23 +219,23 @@ func TestInvalidFlowsAreRejected(t *testing.T) {
 	t.Parallel()
 	m := newMockProvider(t)
 	used := must2(m.start())(t)
-	must2(m.with(t, "").FinishOIDC(t.Context(), used))(t)
-	_, err := m.with(t, "").FinishOIDC(t.Context(), used)
+	must2(m.with(t, "").Call(t.Context(), signinapi.FinishOIDCOp, wire.WithBody(used)))(t)
+	_, err := m.with(t, "").Call(t.Context(), signinapi.FinishOIDCOp, wire.WithBody(used))
 	m.wantRejected("reused state", err, "already used")
 	_, usedCode, _ := strings.Cut(used.Response, "&")
 	otherCluster := must2(newMockProvider(t).start())(t)
 	for name, tc := range map[string]struct {
-		change func(*client.FinishOIDC)
+		change func(*signinapi.FinishOIDC)
 		want   string
 	}{
-		"reused code":     {func(in *client.FinishOIDC) { in.Response = strings.Split(in.Response, "&")[0] + "&" + usedCode }, "wrong nonce"},
-		"other state":     {func(in *client.FinishOIDC) { in.Response = used.Response }, "wrong state"},
-		"no response":     {func(in *client.FinishOIDC) { in.Response = "" }, "wrong state"},
-		"other issuer":    {func(in *client.FinishOIDC) { in.Response += "&iss=https://other.example" }, "wrong issuer"},
-		"denied":          {func(in *client.FinishOIDC) { in.Response += "&error=access_denied" }, "access_denied"},
-		"other cluster":   {func(in *client.FinishOIDC) { *in = otherCluster }, "not started on this cluster"},
-		"truncated flow":  {func(in *client.FinishOIDC) { in.Flow = in.Flow[:len(in.Flow)-4] }, "not started on this cluster"},
-		"finished slowly": {func(*client.FinishOIDC) { m.clock.advance(11 * time.Minute) }, "longer than 10 minutes"},
+		"reused code":     {func(in *signinapi.FinishOIDC) { in.Response = strings.Split(in.Response, "&")[0] + "&" + usedCode }, "wrong nonce"},
+		"other state":     {func(in *signinapi.FinishOIDC) { in.Response = used.Response }, "wrong state"},
+		"no response":     {func(in *signinapi.FinishOIDC) { in.Response = "" }, "wrong state"},
+		"other issuer":    {func(in *signinapi.FinishOIDC) { in.Response += "&iss=https://other.example" }, "wrong issuer"},
+		"denied":          {func(in *signinapi.FinishOIDC) { in.Response += "&error=access_denied" }, "access_denied"},
+		"other cluster":   {func(in *signinapi.FinishOIDC) { *in = otherCluster }, "not started on this cluster"},
+		"truncated flow":  {func(in *signinapi.FinishOIDC) { in.Flow = in.Flow[:len(in.Flow)-4] }, "not started on this cluster"},
+		"finished slowly": {func(*signinapi.FinishOIDC) { m.clock.advance(11 * time.Minute) }, "longer than 10 minutes"},
 	} {
 		_, err := m.signIn(tc.change)
 		m.wantRejected(name, err, tc.want)
@@ -239,34 +245,34 @@ func TestInvalidFlowsAreRejected(t *testing.T) {
 		"https://console.example:8183.other.example/oidc/callback", "http://127.0.0.1:80@other.example/oidc/callback",
 		"http://127.0.0.1:28183/other", "http://192.0.2.1:28183/oidc/callback", "http://[::1%a@other.example]:1/oidc/callback",
 	} {
-		_, err := m.with(t, "").StartOIDC(t.Context(), client.StartOIDC{Identity: "company", RedirectURI: uri})
+		_, err := m.with(t, "").StartOIDC(t.Context(), base.StartOIDC{Identity: "company", RedirectURI: uri})
 		m.wantRejected(uri, err, "is not allowed")
 	}
-	must2(m.with(t, "").StartOIDC(t.Context(), client.StartOIDC{Identity: "company", RedirectURI: "https://console.example:8183/oidc/callback"}))(t)
+	must2(m.with(t, "").StartOIDC(t.Context(), base.StartOIDC{Identity: "company", RedirectURI: "https://console.example:8183/oidc/callback"}))(t)
 }
 
 func TestDeviceFlowIsPolledQuietlyAndWorksOnce(t *testing.T) {
 	t.Parallel()
 	m := newMockProvider(t)
 	c := m.with(t, "")
-	finish := client.FinishOIDC{Flow: must2(c.StartOIDC(t.Context(), client.StartOIDC{Identity: "company", Device: true}))(t).Flow, Token: true}
+	finish := signinapi.FinishOIDC{Flow: must2(c.StartOIDC(t.Context(), base.StartOIDC{Identity: "company", Device: true}))(t).Flow, Token: true}
 	entries := len(m.audited(t))
 	for _, code := range []string{"authorization_pending", "slow_down"} {
 		m.behave(behavior{broken: "/token", brokenStatus: 400, brokenBody: `{"error":"` + code + `"}`})
-		if p := problemOf(t, second(c.FinishOIDC(t.Context(), finish)), http.StatusConflict); p.Code != code || len(m.audited(t)) != entries {
+		if p := problemOf(t, second(c.Call(t.Context(), signinapi.FinishOIDCOp, wire.WithBody(finish))), http.StatusConflict); p.Code != code || len(m.audited(t)) != entries {
 			t.Errorf("got the code %s and %d audit entries, want %s and %d", p.Code, len(m.audited(t)), code, entries)
 		}
 	}
 	m.behave(behavior{})
-	must2(c.FinishOIDC(t.Context(), finish))(t)
-	m.wantRejected("second use", second(c.FinishOIDC(t.Context(), finish)), "already used")
+	must2(c.Call(t.Context(), signinapi.FinishOIDCOp, wire.WithBody(finish)))(t)
+	m.wantRejected("second use", second(c.Call(t.Context(), signinapi.FinishOIDCOp, wire.WithBody(finish))), "already used")
 }
 
 func TestClaimsSelectNameAndRole(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
 	m := newMockProvider(t)
-	must2(m.as(t, odb.Admin).CreateAccount(t.Context(), client.CreateAccount{Name: "company:eve", Role: odb.Admin}))(t)
+	must2(m.as(t, odb.Admin).Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "company:eve", Role: odb.Admin})))(t)
 	for _, tc := range []struct {
 		behavior
 		want string
@@ -281,7 +287,7 @@ func TestClaimsSelectNameAndRole(t *testing.T) {
 		{behavior{claims: object{"sub": "u6", "preferred_username": strings.Repeat("é", 500)}}, "company:" + strings.Repeat("é", 61) + " developer"},
 	} {
 		m.behave(tc.behavior)
-		me := must2(m.with(t, must2(m.signIn(nil))(t).Bearer).Me(t.Context()))(t)
+		me := must2(m.with(t, must2(m.signIn(nil))(t).Bearer).Call(t.Context(), signinapi.GetMe, wire.None{}))(t)
 		got := me.Account + " " + string(me.Role)
 		if i := strings.Index(got, "("); i >= 0 {
 			got = got[:i] + "(HASH" + got[i+9:]
@@ -304,21 +310,21 @@ func TestExternalAccountCannotBypassItsProvider(t *testing.T) {
 	m.behave(behavior{claims: object{"groups": "admins"}})
 	me := must2(m.signIn(nil))(t)
 	ann, stored := m.with(t, me.Bearer), must2(m.store.Account(ctx, me.Account))(t)
-	problemOf(t, second(ann.CreateToken(ctx, client.CreateToken{Account: me.Account, NoExpiry: true})), http.StatusUnprocessableEntity)
-	problemOf(t, second(ann.UpdateAccount(ctx, me.Account, client.UpdateAccount{Role: odb.Admin, Password: new("long enough")})), http.StatusUnprocessableEntity)
-	problemOf(t, second(ann.UpdateAccount(ctx, me.Account, client.UpdateAccount{Role: odb.Viewer})), http.StatusUnprocessableEntity)
-	problemOf(t, ann.ChangePassword(ctx, client.ChangePassword{Current: stored.Password, Password: "long enough"}), http.StatusBadRequest)
-	problemOf(t, second(ann.SignIn(ctx, client.SignIn{Account: me.Account, Password: stored.Password})), http.StatusUnauthorized)
-	problemOf(t, ann.DeleteAccount(ctx, "admin"), http.StatusConflict) // the last local administrator
+	problemOf(t, second(ann.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: me.Account, NoExpiry: true}))), http.StatusUnprocessableEntity)
+	problemOf(t, second(ann.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody(me.Account, accessapi.UpdateAccount{Role: odb.Admin, Password: new("long enough")}))), http.StatusUnprocessableEntity)
+	problemOf(t, second(ann.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody(me.Account, accessapi.UpdateAccount{Role: odb.Viewer}))), http.StatusUnprocessableEntity)
+	problemOf(t, ann.Do(ctx, signinapi.ChangePasswordOp, wire.WithBody(signinapi.ChangePassword{Current: stored.Password, Password: "long enough"})), http.StatusBadRequest)
+	problemOf(t, second(ann.Call(ctx, signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Account: me.Account, Password: stored.Password}))), http.StatusUnauthorized)
+	problemOf(t, ann.Do(ctx, accessapi.DeleteAccount, wire.Name{Name: "admin"}), http.StatusConflict) // the last local administrator
 
 	m.define(", enabled: false")
-	problemOf(t, second(ann.Me(ctx)), http.StatusUnauthorized)
-	if listed := must2(ann.IdentityProviders(ctx))(t); len(listed) != 0 {
+	problemOf(t, second(ann.Call(ctx, signinapi.GetMe, wire.None{})), http.StatusUnauthorized)
+	if listed := must2(ann.List(ctx, signinapi.ListIdentityProviders, wire.None{}))(t); len(listed) != 0 {
 		t.Errorf("a disabled provider is listed: %+v", listed)
 	}
 	m.define("")
-	problemOf(t, second(ann.Me(ctx)), http.StatusUnauthorized)
-	if shown := must2(m.as(t, odb.Admin).UpdateAccount(ctx, me.Account, client.UpdateAccount{Role: odb.Admin, Disabled: true}))(t); shown.Identity != "company" || shown.HasPassword {
+	problemOf(t, second(ann.Call(ctx, signinapi.GetMe, wire.None{})), http.StatusUnauthorized)
+	if shown := must2(m.as(t, odb.Admin).Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody(me.Account, accessapi.UpdateAccount{Role: odb.Admin, Disabled: true})))(t); shown.Identity != "company" || shown.HasPassword {
 		t.Errorf("the account is shown as %+v", shown)
 	}
 	m.behave(behavior{claims: object{"groups": "admins", "preferred_username": "renamed"}})
@@ -333,12 +339,12 @@ func TestRenewalChecksTheGroups(t *testing.T) {
 	if me.RenewAfterSeconds != 1800 || time.Until(*plain.Expires) > time.Hour {
 		t.Errorf("renewal after %d s and expiry at %v, want 30 and 60 minutes", me.RenewAfterSeconds, plain.Expires)
 	}
-	renew := func(from int, grant string) (client.Me, error) {
-		return m.with(t, "").RenewSignIn(ctx, client.RenewSignIn{Account: me.Account, Renewal: renewalSecret(from), Next: renewalSecret(from + 1), Grant: grant})
+	renew := func(from int, grant string) (signinapi.Me, error) {
+		return m.with(t, "").Call(ctx, signinapi.RenewSignInOp, wire.WithBody(signinapi.RenewSignIn{Account: me.Account, Renewal: renewalSecret(from), Next: renewalSecret(from + 1), Grant: grant}))
 	}
 	m.clock.advance(61 * time.Minute)
 	for _, token := range []string{plain.Bearer, me.Bearer} {
-		problemOf(t, second(m.with(t, token).Me(ctx)), http.StatusUnauthorized)
+		problemOf(t, second(m.with(t, token).Call(ctx, signinapi.GetMe, wire.None{})), http.StatusUnauthorized)
 	}
 	m.clock.advance(-61 * time.Minute) // the ODB dates tokens by the real clock
 
@@ -359,17 +365,17 @@ func TestRenewalChecksTheGroups(t *testing.T) {
 	}
 	m.behave(behavior{claims: object{"groups": "readers"}})
 	lower := must2(renew(0, me.Grant))(t)
-	if again := must2(renew(0, me.Grant))(t); again.Bearer != lower.Bearer || lower.Role != odb.Viewer || must2(m.with(t, plain.Bearer).Me(ctx))(t).Role != odb.Viewer {
+	if again := must2(renew(0, me.Grant))(t); again.Bearer != lower.Bearer || lower.Role != odb.Viewer || must2(m.with(t, plain.Bearer).Call(ctx, signinapi.GetMe, wire.None{}))(t).Role != odb.Viewer {
 		t.Errorf("after losing one group: %+v, and repeated: %+v; want one viewer's token", lower, again)
 	}
 	m.behave(behavior{claims: object{"groups": []string{}}})
 	m.wantRejected("no group", second(renew(1, lower.Grant)), "is in no group")
 	for _, token := range []string{plain.Bearer, lower.Bearer} {
-		problemOf(t, second(m.with(t, token).Me(ctx)), http.StatusUnauthorized)
+		problemOf(t, second(m.with(t, token).Call(ctx, signinapi.GetMe, wire.None{})), http.StatusUnauthorized)
 	}
 
 	m.behave(behavior{claims: object{"sub": "u2", "preferred_username": "bob"}})
-	bob := must2(m.signIn(func(in *client.FinishOIDC) { in.Renewal = renewalSecret(9) }))(t)
+	bob := must2(m.signIn(func(in *signinapi.FinishOIDC) { in.Renewal = renewalSecret(9) }))(t)
 	for name, tc := range map[string]struct {
 		behavior
 		grant, want string
@@ -383,7 +389,7 @@ func TestRenewalChecksTheGroups(t *testing.T) {
 		fresh := must2(m.signIn(renewably))(t)
 		m.behave(tc.behavior)
 		m.wantRejected(name, second(renew(0, tc.grant)), tc.want)
-		if p := problemOf(t, second(m.with(t, fresh.Bearer).Me(ctx)), http.StatusUnauthorized); !strings.Contains(p.Detail, "revoked") {
+		if p := problemOf(t, second(m.with(t, fresh.Bearer).Call(ctx, signinapi.GetMe, wire.None{})), http.StatusUnauthorized); !strings.Contains(p.Detail, "revoked") {
 			t.Errorf("%s: the token was not revoked: %s", name, p.Detail)
 		}
 	}
@@ -395,10 +401,10 @@ func TestOnlyAdminsChangeIdentityProviders(t *testing.T) {
 	t.Parallel()
 	m := newMockProvider(t)
 	const directory = `{kind: outgoing, name: dir, spec: {type: ldap, host: 127.0.0.1, enabled: false}}`
-	must2(m.as(t, odb.Admin).Apply(t.Context(), client.ApplyRequest{Documents: documents(directory +
-		"\n---\n{kind: identity, name: corp, spec: {type: ldap, connection: dir, roles: {'cn=a,dc=b': admin}}}")}))(t)
+	must2(m.as(t, odb.Admin).Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: documents(directory +
+		"\n---\n{kind: identity, name: corp, spec: {type: ldap, connection: dir, roles: {'cn=a,dc=b': admin}}}")})))(t)
 	files := func(text string) string {
-		return string(must2(json.Marshal(client.PlanRequest{Documents: documents(text)}))(t))
+		return string(must2(json.Marshal(projectapi.PlanRequest{Documents: documents(text)}))(t))
 	}
 	const spec = `"spec":{"issuer":"https://id.example","client_id":"x","roles":{"mine":"admin"}}`
 	for name, request := range map[string][3]string{
@@ -423,8 +429,8 @@ func TestOnlyAdminsChangeIdentityProviders(t *testing.T) {
 // identityCalls calls the routes of identity providers on a cluster that has none.
 func identityCalls(t *testing.T, c *client.Client) {
 	t.Helper()
-	must2(c.IdentityProviders(t.Context()))(t)
-	problemOf(t, second(c.TestSignIn(t.Context(), "none", client.TestSignIn{Device: true})), http.StatusNotFound)
-	problemOf(t, second(c.StartOIDC(t.Context(), client.StartOIDC{Identity: "none", Device: true})), http.StatusNotFound)
-	problemOf(t, second(c.FinishOIDC(t.Context(), client.FinishOIDC{Flow: "none"})), http.StatusNotFound)
+	must2(c.List(t.Context(), signinapi.ListIdentityProviders, wire.None{}))(t)
+	problemOf(t, second(c.TestSignIn(t.Context(), "none", signinapi.TestSignIn{Device: true})), http.StatusNotFound)
+	problemOf(t, second(c.StartOIDC(t.Context(), base.StartOIDC{Identity: "none", Device: true})), http.StatusNotFound)
+	problemOf(t, second(c.Call(t.Context(), signinapi.FinishOIDCOp, wire.WithBody(signinapi.FinishOIDC{Flow: "none"}))), http.StatusNotFound)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
@@ -27,5 +28,5 @@ func TestSampleRequiresTheRoleForContent(t *testing.T) {
 	r := newRig(t)
 	create(t, r.as(t, odb.Admin), "monitoring", "main", `{"messages":{"read_role":"admin"}}`)
 	in := integrationapi.PreviewRequest{Sample: &integrationapi.Sample{Message: "any"}}
-	problemOf(t, r.as(t, odb.Developer).EditIntegration(t.Context(), "preview", in, new(any)), http.StatusForbidden)
+	problemOf(t, r.as(t, odb.Developer).Do(t.Context(), integrationapi.PreviewIntegration, wire.WithBody(in)), http.StatusForbidden)
 }

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/integration/integrationadmin"
 	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
@@ -39,13 +40,13 @@ func (noRuns) Forget(context.Context, string, int64) error { return nil }
 func inventoryCalls(t *testing.T, c *client.Client) {
 	t.Helper()
 	ctx := t.Context()
-	must2(0, c.StarterCode(ctx, integrationapi.CodeRequest{Name: "orders", Language: "python", Target: "file"}, new(any)))(t)
-	must2(0, c.Integrations(ctx, new(any)))(t)
-	err := c.Integration(ctx, "none", new(any))
+	must2(0, c.Do(ctx, integrationapi.StarterCode, wire.WithBody(integrationapi.CodeRequest{Name: "orders", Language: "python", Target: "file"})))(t)
+	must2(0, c.Do(ctx, integrationapi.ListIntegrations, wire.None{}))(t)
+	err := c.Do(ctx, integrationapi.ShowIntegration, wire.Name{Name: "none"})
 	problemOf(t, err, http.StatusNotFound)
-	err = c.DeleteIntegration(ctx, "none", integrationapi.DeleteRequest{}, new(any))
+	err = c.Do(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody("none", integrationapi.DeleteRequest{}))
 	problemOf(t, err, http.StatusNotFound)
-	for _, act := range []func(context.Context, string) error{c.PauseIntegration, c.ResumeIntegration, c.RunIntegration} {
-		problemOf(t, act(ctx, "none"), http.StatusNotFound)
+	for _, op := range []wire.Op[wire.Name, wire.None]{integrationapi.PauseIntegration, integrationapi.ResumeIntegration, integrationapi.RunIntegration} {
+		problemOf(t, c.Do(ctx, op, wire.Name{Name: "none"}), http.StatusNotFound)
 	}
 }

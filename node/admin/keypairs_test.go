@@ -13,6 +13,10 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,22 +24,22 @@ const retainedKey = `{"ref":"sealed:existing"}`
 
 func jsonText(text string) string { return fmt.Sprintf("%q", text) }
 
-func documentOf(kind, name, spec string) []client.Document {
-	return []client.Document{{Name: "a.json", Text: fmt.Sprintf(`{"kind":%q,"name":%q,"spec":%s}`, kind, name, spec)}}
+func documentOf(kind, name, spec string) []projectapi.Document {
+	return []projectapi.Document{{Name: "a.json", Text: fmt.Sprintf(`{"kind":%q,"name":%q,"spec":%s}`, kind, name, spec)}}
 }
 
 // wantMismatch submits a changed spec by every route.
 func wantMismatch(t *testing.T, c *client.Client, kind, name, spec string) {
 	t.Helper()
 	ctx, docs := t.Context(), documentOf(kind, name, spec)
-	def := must2(c.Definition(ctx, kind, name))(t)
+	def := must2(c.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: kind, Name: name}))(t)
 	def.Spec = json.RawMessage(spec)
 	errs := map[string]error{}
 	_, errs["update"] = c.UpdateDefinition(ctx, def, "")
-	_, errs["plan"] = c.Plan(ctx, client.PlanRequest{Documents: docs})
-	_, errs["apply"] = c.Apply(ctx, client.ApplyRequest{Documents: docs})
-	_, errs["plan a project"] = c.Plan(ctx, client.PlanRequest{Documents: docs, Packages: []client.Package{}})
-	_, errs["apply a project"] = c.Apply(ctx, client.ApplyRequest{Documents: docs, Packages: []client.Package{}})
+	_, errs["plan"] = c.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: docs}))
+	_, errs["apply"] = c.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: docs}))
+	_, errs["plan a project"] = c.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: docs, Packages: []api.Package{}}))
+	_, errs["apply a project"] = c.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: docs, Packages: []api.Package{}}))
 	for route, err := range errs {
 		if err == nil {
 			t.Fatalf("%s %s/%s: the wrong key was accepted", route, kind, name)
@@ -61,7 +65,7 @@ func TestWrongKeyIsRejected(t *testing.T) {
 		wantMismatch(t, c, pair.kind, name, spec(next.Cert, retainedKey))
 		wantMismatch(t, c, pair.kind, name, spec(old.Cert, jsonText(next.PKCS)))
 		// The previous certificate, stored with its key, must not hide the mismatch.
-		must2(c.Apply(t.Context(), client.ApplyRequest{Documents: documentOf(pair.kind, name, spec(next.Cert, jsonText(next.PKCS+next.Cert)))}))(t)
+		must2(c.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: documentOf(pair.kind, name, spec(next.Cert, jsonText(next.PKCS+next.Cert)))})))(t)
 		wantMismatch(t, c, pair.kind, name, spec(old.Cert, retainedKey))
 	}
 
@@ -87,20 +91,20 @@ func TestStoredMismatchBlocksNothing(t *testing.T) {
 	must(t, r.sealer.Seal("certificate", "shop", spec, nil))
 	change := odb.Change{Op: odb.Create, Kind: "certificate", Name: "shop", Spec: must2(odb.Encode(spec))(t)}
 	broken := must2(r.store.Apply(ctx, odb.ChangeSet{Actor: odb.Actor{Name: "earlier", Source: "api"}, Changes: []odb.Change{change}}))(t)
-	apply := func(name, spec string) client.Applied {
+	apply := func(name, spec string) revisionapi.Applied {
 		t.Helper()
-		return must2(c.Apply(ctx, client.ApplyRequest{Documents: documentOf("certificate", name, spec)}))(t)
+		return must2(c.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: documentOf("certificate", name, spec)})))(t)
 	}
 
 	create(t, c, "variable", "unrelated", `{"value":1}`)
 	wantKeyWarning(t, "a new description", apply("shop", `{"description":"new","certificate":`+jsonText(next.Cert)+`,"key":`+retainedKey+`}`).Warnings)
-	renamed := must2(c.RenameDefinition(ctx, must2(c.Definition(ctx, "certificate", "shop"))(t), client.RenameDefinition{Name: "store"}))(t)
+	renamed := must2(c.RenameDefinition(ctx, must2(c.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "certificate", Name: "shop"}))(t), definitionapi.RenameDefinition{Name: "store"}))(t)
 	wantKeyWarning(t, "a rename", renamed.Warnings)
 	if got := apply("store", `{"certificate":`+jsonText(next.Cert)+`,"key":`+jsonText(next.PKCS)+`}`).Warnings; len(got) > 0 {
 		t.Errorf("the repair has the warnings %q", got)
 	}
-	wantKeyWarning(t, "the plan of a rollback", must2(c.Rollback(ctx, client.RollbackRequest{Revision: broken.Revision, DryRun: true}))(t).Warnings)
-	wantKeyWarning(t, "a rollback", must2(c.Rollback(ctx, client.RollbackRequest{Revision: broken.Revision}))(t).Warnings)
+	wantKeyWarning(t, "the plan of a rollback", must2(c.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: broken.Revision, DryRun: true})))(t).Warnings)
+	wantKeyWarning(t, "a rollback", must2(c.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: broken.Revision})))(t).Warnings)
 }
 
 func TestWrongKeyInFileIsAWarning(t *testing.T) {
@@ -109,9 +113,9 @@ func TestWrongKeyInFileIsAWarning(t *testing.T) {
 	old, next := testkit.Issue(t, nil, testkit.Wanted{Subject: "old"}), testkit.Issue(t, nil, testkit.Wanted{Subject: "next"})
 	must(t, os.WriteFile(file, []byte(old.PKCS), 0o600))
 	docs := documentOf("certificate", "shop", `{"certificate":`+jsonText(next.Cert)+`,"key":{"ref":`+jsonText("file:"+file)+`}}`)
-	plan := must2(c.Plan(t.Context(), client.PlanRequest{Documents: docs}))(t)
+	plan := must2(c.Call(t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: docs})))(t)
 	wantKeyWarning(t, "the plan", plan.Warnings)
-	if want := []api.FieldWarning{{Kind: "certificate", Name: "shop", Pointer: "/key", Message: plan.Warnings[0]}}; !slices.Equal(plan.FieldWarnings, want) {
+	if want := []revisionapi.FieldWarning{{Kind: "certificate", Name: "shop", Pointer: "/key", Message: plan.Warnings[0]}}; !slices.Equal(plan.FieldWarnings, want) {
 		t.Errorf("got %+v, want %+v", plan.FieldWarnings, want)
 	}
 }

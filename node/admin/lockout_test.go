@@ -12,6 +12,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -36,8 +39,8 @@ func TestLockout(t *testing.T) {
 	cfg.Registerer, cfg.Events = nil, nil
 	other := must2(newAPI(cfg, r.box))(t) // another node on the same ODB
 	adm := r.as(t, odb.Admin)
-	must2(adm.CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Admin, Password: "correct horse"}))(t)
-	token := must2(adm.CreateToken(t.Context(), client.CreateToken{Account: "ann", NoExpiry: true}))(t)
+	must2(adm.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Admin, Password: "correct horse"})))(t)
+	token := must2(adm.Call(t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "ann", NoExpiry: true})))(t)
 
 	texts := map[string][]string{}
 	for i := range 10 {
@@ -65,15 +68,15 @@ func TestLockout(t *testing.T) {
 	if got := from(t, other, 20, "ann", "correct horse"); got.status != http.StatusTooManyRequests {
 		t.Errorf("at another node: %d", got.status)
 	}
-	must2(r.with(t, token.Secret).Me(t.Context()))(t) // tokens go on working
+	must2(r.with(t, token.Secret).Call(t.Context(), signinapi.GetMe, wire.None{}))(t) // tokens go on working
 	if until := lockedUntil(t, adm, "ann"); until == nil || time.Until(*until) > 15*time.Minute {
 		t.Errorf("the list says locked until %v", until)
 	}
-	unlocked := must2(adm.UnlockAccount(t.Context(), "ann"))(t)
+	unlocked := must2(adm.Call(t.Context(), accessapi.UnlockAccount, wire.Name{Name: "ann"}))(t)
 	if got := from(t, other, 20, "ann", "correct horse"); got.status != http.StatusCreated || unlocked.LockedUntil != nil || lockedUntil(t, adm, "ann") != nil {
 		t.Errorf("unlocked: %d, %+v", got.status, unlocked)
 	}
-	problemOf(t, second(adm.UnlockAccount(t.Context(), "nobody")), 404)
+	problemOf(t, second(adm.Call(t.Context(), accessapi.UnlockAccount, wire.Name{Name: "nobody"})), 404)
 	if !strings.Contains(r.log.String(), `"msg":"account locked after failed sign-in attempts","component":"admin","account":"ann"`) {
 		t.Error("the lock is not in the log")
 	}
@@ -81,7 +84,7 @@ func TestLockout(t *testing.T) {
 
 func lockedUntil(t *testing.T, c *client.Client, name string) *time.Time {
 	t.Helper()
-	for _, a := range must2(c.Accounts(t.Context()))(t) {
+	for _, a := range must2(c.List(t.Context(), accessapi.ListAccounts, wire.None{}))(t) {
 		if a.Name == name {
 			return a.LockedUntil
 		}
@@ -97,7 +100,7 @@ func TestLockoutCountsInARow(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	adm := r.as(t, odb.Admin)
-	must2(adm.CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Viewer, Password: "correct horse"}))(t)
+	must2(adm.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Viewer, Password: "correct horse"})))(t)
 	password := "correct horse"
 	for round := range 3 {
 		for i := range 9 {
@@ -107,7 +110,7 @@ func TestLockoutCountsInARow(t *testing.T) {
 		}
 		if round == 1 {
 			password = "another horse"
-			changed := must2(adm.UpdateAccount(t.Context(), "ann", client.UpdateAccount{Role: odb.Viewer, Password: &password}))(t)
+			changed := must2(adm.Call(t.Context(), accessapi.UpdateAccountOp, wire.WithNameAndBody("ann", accessapi.UpdateAccount{Role: odb.Viewer, Password: &password})))(t)
 			if changed.LockedUntil != nil {
 				t.Errorf("changed to %+v", changed)
 			}
@@ -148,7 +151,7 @@ func TestLockoutWithoutODB(t *testing.T) {
 		cfg.Store = store
 	})
 	adm := r.as(t, odb.Admin)
-	must2(adm.CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Viewer, Password: "correct horse"}))(t)
+	must2(adm.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Viewer, Password: "correct horse"})))(t)
 	store.away.Store(true)
 	for i := range 10 {
 		if got := from(t, r.api, i, "ann", "wrong horse"); got.status != http.StatusUnauthorized {

@@ -11,7 +11,9 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -39,7 +41,7 @@ type openapi struct {
 
 func readOpenAPI(t *testing.T, r *rig) (openapi, []byte) {
 	t.Helper()
-	raw := must2(r.as(t, odb.Viewer).OpenAPI(t.Context()))(t)
+	raw := must2(r.as(t, odb.Viewer).Fetch(t.Context(), statusapi.OpenAPI, wire.None{}))(t)
 	var doc openapi
 	must(t, json.Unmarshal(raw, &doc))
 	return doc, raw
@@ -137,7 +139,7 @@ func TestOpenAPISchemas(t *testing.T) {
 		"/definitions/channel/none": "ProblemDocument", "/accounts": "AccountList",
 	}
 	for path, name := range answers {
-		got := r.call(t, "GET", client.Prefix+path, "")
+		got := r.call(t, "GET", api.Prefix+path, "")
 		value := must2(jsonschema.UnmarshalJSON(bytes.NewReader(got.body)))(t)
 		if err := schema(name).Validate(value); err != nil {
 			t.Errorf("%s is no %s: %v", path, name, err)

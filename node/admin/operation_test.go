@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
@@ -60,7 +59,7 @@ func TestOperationCarriesItsInput(t *testing.T) {
 			Count: 3, Base: new(int64(0)), From: time.Date(2026, 3, 4, 5, 6, 7, 8, time.UTC), Match: `"3"`, Body: echoBody{Text: "<b>"},
 		},
 	} {
-		out, err := client.Call(t.Context(), r.as(t, odb.Operator), echo, in)
+		out, err := r.as(t, odb.Operator).Call(t.Context(), echo, in)
 		must(t, err)
 		received := <-got
 		received.From = received.From.UTC()
@@ -68,7 +67,7 @@ func TestOperationCarriesItsInput(t *testing.T) {
 			t.Errorf("%s: the handler got %+v and the client %+v, want %+v", name, received, out, in)
 		}
 	}
-	_, err := client.Call(t.Context(), r.as(t, odb.Support), echo, echoInput{Name: "a", Owner: "b"})
+	_, err := r.as(t, odb.Support).Call(t.Context(), echo, echoInput{Name: "a", Owner: "b"})
 	problemOf(t, err, http.StatusForbidden)
 }
 

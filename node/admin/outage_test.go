@@ -13,9 +13,13 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/storage/lastgood"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/signinapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -94,7 +98,7 @@ func TestWithoutODB(t *testing.T) {
 		"token": r.call(t, "GET", "/api/v1/me", ""),
 	} {
 		p := got.problem(t)
-		if got.status != 503 || p.Code != client.CodeUnavailable || got.header.Get("Retry-After") == "" || strings.Contains(string(got.body), "10.9.8.7") {
+		if got.status != 503 || p.Code != api.CodeUnavailable || got.header.Get("Retry-After") == "" || strings.Contains(string(got.body), "10.9.8.7") {
 			t.Errorf("%s: %d %s", name, got.status, got.body)
 		}
 	}
@@ -117,7 +121,7 @@ func TestWriteNotInForce(t *testing.T) {
 	if made.Running || !made.Changed {
 		t.Errorf("written %+v", made)
 	}
-	d := must2(r.as(t, odb.Developer).Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pack("p", "p.a", "x")}}))(t)
+	d := must2(r.as(t, odb.Developer).Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pack("p", "p.a", "x")}})))(t)
 	if d.Nodes[0].OK || !strings.Contains(d.Nodes[0].Error, "stuck") {
 		t.Errorf("deployed %+v", d.Nodes)
 	}
@@ -129,16 +133,16 @@ func TestWriteNotInForce(t *testing.T) {
 func TestPanicEndsOnlyTheRequest(t *testing.T) {
 	t.Parallel()
 	r := newRigWith(t, func(cfg *parts, _ *box) {
-		cfg.Stats = func(context.Context, bool) client.Stats { panic("boom with inner detail") }
+		cfg.Stats = func(context.Context, bool) statusapi.Stats { panic("boom with inner detail") }
 	})
 	got := r.call(t, "GET", "/api/v1/stats", "")
-	if p := got.problem(t); got.status != 500 || p.Code != client.CodeInternal || strings.Contains(string(got.body), "boom") {
+	if p := got.problem(t); got.status != 500 || p.Code != api.CodeInternal || strings.Contains(string(got.body), "boom") {
 		t.Errorf("answer is %d %s", got.status, got.body)
 	}
 	if log := r.log.String(); !strings.Contains(log, "boom with inner detail") || !strings.Contains(log, got.header.Get("X-Correlation-ID")) {
 		t.Error("the log has no panic under the cid")
 	}
-	must2(r.as(t, odb.Viewer).Me(t.Context()))(t)
+	must2(r.as(t, odb.Viewer).Call(t.Context(), signinapi.GetMe, wire.None{}))(t)
 }
 
 func TestHealthIsOpenAndPoor(t *testing.T) {

@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,8 +24,8 @@ func TestPlanHasTheWarningsOfTheSave(t *testing.T) {
 		"bound-time":     {"job", `{"service":"demo.echo","at":{"var":"past"}}`, "/at"},
 		"no-certificate": {"balancer", `{"https_only":true}`, "/https_only"},
 	} {
-		plan := must2(c.Plan(ctx, client.PlanRequest{Documents: documentOf(d.kind, name, d.spec)}))(t)
-		saved := must2(c.CreateDefinition(ctx, d.kind, client.CreateDefinition{Name: name, Spec: json.RawMessage(d.spec)}))(t)
+		plan := must2(c.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: documentOf(d.kind, name, d.spec)})))(t)
+		saved := must2(c.Call(ctx, definitionapi.CreateDefinitionOp, definitionapi.CreateDefinitionInput{Kind: d.kind, Body: definitionapi.CreateDefinition{Name: name, Spec: json.RawMessage(d.spec)}}))(t)
 		if len(saved.Warnings) != 1 || !slices.Equal(plan.Warnings, saved.Warnings) {
 			t.Errorf("%s: the plan has %q and the save %q, want the same warning", name, plan.Warnings, saved.Warnings)
 		}
@@ -34,8 +36,8 @@ func TestPlanHasTheWarningsOfTheSave(t *testing.T) {
 
 	// A variable's new value also causes warnings in the definitions that use it.
 	docs := documentOf("variable", "past", `{"value":"2002-01-01 00:00"}`)
-	plan := must2(c.Plan(ctx, client.PlanRequest{Documents: docs}))(t)
-	if applied := must2(c.Apply(ctx, client.ApplyRequest{Documents: docs}))(t); len(applied.Warnings) != 1 || !slices.Equal(plan.Warnings, applied.Warnings) {
+	plan := must2(c.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: docs})))(t)
+	if applied := must2(c.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: docs})))(t); len(applied.Warnings) != 1 || !slices.Equal(plan.Warnings, applied.Warnings) {
 		t.Errorf("the plan has %q and the apply %q, want the same warning", plan.Warnings, applied.Warnings)
 	}
 }
@@ -47,13 +49,13 @@ func TestPlanOfDeletion(t *testing.T) {
 	create(t, c, "certificate", "shop", `{"certificate":`+jsonText(shop.Cert+shop.PKCS)+`}`)
 	create(t, c, "balancer", "main", `{"https_only":true}`)
 
-	plan := must2(c.Plan(ctx, client.PlanRequest{Delete: []string{"certificate/shop"}}))(t)
-	_, err := c.Plan(ctx, client.PlanRequest{Delete: []string{"certificate/other"}})
+	plan := must2(c.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Delete: []string{"certificate/shop"}})))(t)
+	_, err := c.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Delete: []string{"certificate/other"}}))
 	problemOf(t, err, http.StatusNotFound)
-	_, err = c.Plan(ctx, client.PlanRequest{Delete: []string{"certificate/shop"}, Documents: documentOf("variable", "a", `{"value":1}`)})
+	_, err = c.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Delete: []string{"certificate/shop"}, Documents: documentOf("variable", "a", `{"value":1}`)}))
 	problemOf(t, err, http.StatusUnprocessableEntity)
 
-	deleted := must2(c.DeleteDefinition(ctx, must2(c.Definition(ctx, "certificate", "shop"))(t), ""))(t)
+	deleted := must2(c.DeleteDefinition(ctx, must2(c.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "certificate", Name: "shop"}))(t), ""))(t)
 	if len(plan.Changes) != 1 || len(deleted.Warnings) != 1 || !slices.Equal(plan.Warnings, deleted.Warnings) {
 		t.Errorf("the plan is %+v, want one change and the warning in %q", plan, deleted.Warnings)
 	}

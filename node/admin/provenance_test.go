@@ -9,7 +9,10 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -17,43 +20,43 @@ func TestSignOutFollowsDerivedTokens(t *testing.T) {
 	t.Parallel()
 	r, ctx := newRig(t), t.Context()
 	root, cursors := r.as(t, odb.Admin), r.store.(odb.Durable)
-	forAdmin, password := api.CreateToken{Account: "admin", NoExpiry: true}, renewalPassword
+	forAdmin, password := accessapi.CreateToken{Account: "admin", NoExpiry: true}, renewalPassword
 	must(t, r.store.CreateAccount(ctx, odb.Account{Name: "bob", Role: odb.Admin}))
 	bob := r.with(t, r.mint(t, "bob", odb.Admin, time.Time{}))
-	token := must2(bob.CreateToken(ctx, forAdmin))(t)
-	must2(bob.CreateAccount(ctx, api.CreateAccount{Name: "bobci", Role: odb.Admin}))(t)
-	must2(bob.CreateAccount(ctx, api.CreateAccount{Name: "recreated", Role: odb.Admin}))(t)
-	must2(bob.UpdateAccount(ctx, "developer", api.UpdateAccount{Role: odb.Developer, Password: &password}))(t)
-	must2(bob.UpdateAccount(ctx, "operator", api.UpdateAccount{Role: odb.Operator}))(t)
+	token := must2(bob.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(forAdmin)))(t)
+	must2(bob.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "bobci", Role: odb.Admin})))(t)
+	must2(bob.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "recreated", Role: odb.Admin})))(t)
+	must2(bob.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody("developer", accessapi.UpdateAccount{Role: odb.Developer, Password: &password})))(t)
+	must2(bob.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody("operator", accessapi.UpdateAccount{Role: odb.Operator})))(t)
 	for _, name := range []string{"access/tokens", "access/provisioning"} { // an earlier release leaves only audit entries
 		must(t, cursors.DeleteCursor(ctx, name))
 	}
 	for range 3 {
 		parent := token
-		token = must2(r.with(t, parent.Secret).CreateToken(ctx, forAdmin))(t)
-		must(t, root.DeleteToken(ctx, parent.ID))
+		token = must2(r.with(t, parent.Secret).Call(ctx, accessapi.CreateTokenOp, wire.WithBody(forAdmin)))(t)
+		must(t, root.Do(ctx, accessapi.DeleteToken, wire.ID{ID: parent.ID}))
 		must(t, r.api.Upkeep(ctx))
 	}
 	derived := r.with(t, token.Secret)
-	must2(derived.CreateJoinToken(ctx, api.CreateJoinToken{}))(t)
-	must2(derived.CreateAccount(ctx, api.CreateAccount{Name: "indirect", Role: odb.Admin}))(t)
-	must2(derived.UpdateAccount(ctx, "viewer", api.UpdateAccount{Role: odb.Viewer, Password: &password}))(t)
-	unrelated := must2(root.CreateToken(ctx, forAdmin))(t)
-	must(t, root.DeleteAccount(ctx, "recreated"))
-	must2(root.CreateAccount(ctx, api.CreateAccount{Name: "recreated", Role: odb.Admin}))(t)
-	must(t, root.DeleteAccount(ctx, "bob"))
+	must2(derived.Call(ctx, joinapi.CreateJoinTokenOp, wire.WithBody(joinapi.CreateJoinToken{})))(t)
+	must2(derived.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "indirect", Role: odb.Admin})))(t)
+	must2(derived.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody("viewer", accessapi.UpdateAccount{Role: odb.Viewer, Password: &password})))(t)
+	unrelated := must2(root.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(forAdmin)))(t)
+	must(t, root.Do(ctx, accessapi.DeleteAccount, wire.Name{Name: "recreated"}))
+	must2(root.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "recreated", Role: odb.Admin})))(t)
+	must(t, root.Do(ctx, accessapi.DeleteAccount, wire.Name{Name: "bob"}))
 	must(t, r.api.Upkeep(ctx))
 
-	if listed := must2(root.AccountAccess(ctx, "bob"))(t).Created; len(listed) != 2 || !slices.Equal(*listed[0].DerivedFrom, []string{"bob"}) {
+	if listed := must2(root.Call(ctx, accessapi.ShowAccountAccess, wire.Name{Name: "bob"}))(t).Created; len(listed) != 2 || !slices.Equal(*listed[0].DerivedFrom, []string{"bob"}) {
 		t.Errorf("got the derived tokens %+v", listed)
 	}
-	done := must2(root.SignOutAccount(ctx, "bob", api.SignOutAccount{Created: true}))(t)
-	problemOf(t, second(derived.Me(ctx)), http.StatusUnauthorized)
-	must2(r.with(t, unrelated.Secret).Me(ctx))(t)
-	if left := must2(root.JoinTokens(ctx))(t); len(left) > 0 {
+	done := must2(root.Call(ctx, accessapi.SignOutAccountOp, wire.WithNameAndBody("bob", accessapi.SignOutAccount{Created: true})))(t)
+	problemOf(t, second(derived.Call(ctx, signinapi.GetMe, wire.None{})), http.StatusUnauthorized)
+	must2(r.with(t, unrelated.Secret).Call(ctx, signinapi.GetMe, wire.None{}))(t)
+	if left := must2(root.List(ctx, joinapi.ListJoinTokens, wire.None{}))(t); len(left) > 0 {
 		t.Errorf("join tokens remain: %+v", left)
 	}
-	want := []api.ProvisionedAccount{
+	want := []accessapi.ProvisionedAccount{
 		{Name: "bobci", Role: odb.Admin, Created: true},
 		{Name: "developer", Role: odb.Developer, PasswordSet: true},
 		{Name: "indirect", Role: odb.Admin, Created: true},
@@ -80,22 +83,22 @@ func TestNoTokenWithoutItsCreators(t *testing.T) {
 	t.Parallel()
 	ctx, cursors := t.Context(), &unwritableCursors{}
 	r := newRigWith(t, func(cfg *parts, _ *box) { cursors.Cursors, cfg.Credentials = cfg.Credentials, cursors })
-	root, forBob := r.as(t, odb.Admin), api.CreateToken{Account: "bob", NoExpiry: true}
+	root, forBob := r.as(t, odb.Admin), accessapi.CreateToken{Account: "bob", NoExpiry: true}
 	must(t, r.store.CreateAccount(ctx, odb.Account{Name: "bob", Role: odb.Admin}))
-	derived := r.with(t, must2(root.CreateToken(ctx, forBob))(t).Secret)
+	derived := r.with(t, must2(root.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(forBob)))(t).Secret)
 	var faults odb.Faults
 	faults.Add("", "a member runs an earlier release")
 	failure, unsupported := io.EOF, faults.Err("", "")
 	for _, cause := range []*error{&unsupported, &failure} {
 		cursors.cause.Store(cause)
-		problemOf(t, second(derived.CreateToken(ctx, forBob)), http.StatusServiceUnavailable)
-		problemOf(t, second(derived.CreateJoinToken(ctx, api.CreateJoinToken{})), http.StatusServiceUnavailable)
+		problemOf(t, second(derived.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(forBob))), http.StatusServiceUnavailable)
+		problemOf(t, second(derived.Call(ctx, joinapi.CreateJoinTokenOp, wire.WithBody(joinapi.CreateJoinToken{}))), http.StatusServiceUnavailable)
 	}
-	problemOf(t, second(root.CreateToken(ctx, forBob)), http.StatusServiceUnavailable)
+	problemOf(t, second(root.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(forBob))), http.StatusServiceUnavailable)
 	cursors.cause.Store(&unsupported)
-	must2(root.CreateToken(ctx, forBob))(t)
+	must2(root.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(forBob)))(t)
 	cursors.cause.Store(nil)
-	if held := must2(root.AccountAccess(ctx, "bob"))(t).Held; len(held) != 2 {
+	if held := must2(root.Call(ctx, accessapi.ShowAccountAccess, wire.Name{Name: "bob"}))(t).Held; len(held) != 2 {
 		t.Errorf("got %+v, want the two issued tokens", held)
 	}
 }

@@ -15,7 +15,11 @@ import (
 	"golang.org/x/oauth2"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -28,17 +32,17 @@ func (m *mockProvider) applyRecipe(heading string) {
 	text := regexp.MustCompile("(?s)## " + heading + "\n.*?```yaml\n(.*?)```").FindStringSubmatch(string(page))[1]
 	text = regexp.MustCompile("issuer: .*").ReplaceAllString(text, "issuer: "+m.url+"\n  allow: [127.0.0.1]\n  console_urls: ['https://console.example:8183']")
 	text = strings.NewReplacer("CLIENT_ID", "signalbox", "CLIENT_SECRET", "client-s3cret").Replace(text)
-	must2(m.as(m.t, odb.Admin).Apply(m.t.Context(), client.ApplyRequest{Documents: documents(text)}))(m.t)
+	must2(m.as(m.t, odb.Admin).Call(m.t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: documents(text)})))(m.t)
 }
 
 // approve returns the authorization request of a flow, and the provider's redirect.
-func (m *mockProvider) approve(flow client.OIDCFlow) (asked url.Values, response string) {
+func (m *mockProvider) approve(flow base.OIDCFlow) (asked url.Values, response string) {
 	asked = must2(url.Parse(flow.URL))(m.t).Query()
 	return asked, "state=" + asked.Get("state") + "&code=" + asked.Get("nonce")
 }
 
-func (m *mockProvider) renew(me client.Me, from int) (client.Me, error) {
-	return m.with(m.t, "").RenewSignIn(m.t.Context(), client.RenewSignIn{Account: me.Account, Renewal: renewalSecret(from), Next: renewalSecret(from + 1), Grant: me.Grant})
+func (m *mockProvider) renew(me signinapi.Me, from int) (signinapi.Me, error) {
+	return m.with(m.t, "").Call(m.t.Context(), signinapi.RenewSignInOp, wire.WithBody(signinapi.RenewSignIn{Account: me.Account, Renewal: renewalSecret(from), Next: renewalSecret(from + 1), Grant: me.Grant}))
 }
 
 func denyIf(condition bool, code string) string {
@@ -95,16 +99,16 @@ func TestRecipes(t *testing.T) {
 		t.Run(heading, func(t *testing.T) {
 			m := newMockProvider(t)
 			m.applyRecipe(heading)
-			for _, start := range []client.StartOIDC{{RedirectURI: loopbackRedirect, Renewable: true}, {RedirectURI: consoleRedirect}, {Device: true}} {
+			for _, start := range []base.StartOIDC{{RedirectURI: loopbackRedirect, Renewable: true}, {RedirectURI: consoleRedirect}, {Device: true}} {
 				start.Identity = "company"
 				flow := must2(m.with(t, "").StartOIDC(t.Context(), start))(t)
 				asked, response := m.approve(flow)
 				m.behave(tc.mock(asked))
-				finish := client.FinishOIDC{Flow: flow.Flow, Response: response, Token: true}
+				finish := signinapi.FinishOIDC{Flow: flow.Flow, Response: response, Token: true}
 				if start.Renewable {
 					renewably(&finish)
 				}
-				me := must2(m.with(t, "").FinishOIDC(t.Context(), finish))(t)
+				me := must2(m.with(t, "").Call(t.Context(), signinapi.FinishOIDCOp, wire.WithBody(finish)))(t)
 				for i := 0; start.Renewable && i < 2; i++ {
 					me = must2(m.renew(me, i))(t)
 				}
@@ -178,11 +182,11 @@ func TestProviderDifferences(t *testing.T) {
 	m.wantNoSecrets()
 
 	m.define(", max_age: 1m, required_claims: {acr: mfa}")
-	asked, _ := m.approve(must2(m.with(t, "").StartOIDC(t.Context(), client.StartOIDC{Identity: "company", RedirectURI: loopbackRedirect}))(t))
+	asked, _ := m.approve(must2(m.with(t, "").StartOIDC(t.Context(), base.StartOIDC{Identity: "company", RedirectURI: loopbackRedirect}))(t))
 	if asked.Get("max_age") != "60" || asked.Get("acr_values") != "mfa" {
 		t.Errorf("the request is %v, want max_age and acr_values", asked)
 	}
-	_, err := m.as(t, odb.Admin).Plan(t.Context(), client.PlanRequest{Documents: documents(m.yaml(byMail + `, params: {acr_values: mfa, max_age: "60"}`))})
+	_, err := m.as(t, odb.Admin).Call(t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: documents(m.yaml(byMail + `, params: {acr_values: mfa, max_age: "60"}`))}))
 	if got := fmt.Sprint(err); !strings.Contains(got, "set required_claims.acr") || !strings.Contains(got, "set max_age") {
 		t.Errorf("the plan returned %s, want a rejection of each unenforced claim", got)
 	}
@@ -225,14 +229,14 @@ func TestIncompleteRefresh(t *testing.T) {
 	} {
 		m.behave(behavior{})
 		secret := 10 * (i + 1)
-		me = must2(m.signIn(func(in *client.FinishOIDC) { in.Renewal = renewalSecret(secret) }))(t)
+		me = must2(m.signIn(func(in *signinapi.FinishOIDC) { in.Renewal = renewalSecret(secret) }))(t)
 		m.define(tc.settings)
 		m.behave(tc.behavior)
 		if p := problemOf(t, second(m.renew(me, secret)), http.StatusUnauthorized); !strings.Contains(p.Detail, tc.want) || p.Grant != "" {
 			t.Errorf("got %v with the grant %q, want %q without one", p, p.Grant, tc.want)
 		}
-		problemOf(t, second(m.with(t, me.Bearer).Me(t.Context())), http.StatusUnauthorized)
-		must2(m.with(t, other.Bearer).Me(t.Context()))(t)
+		problemOf(t, second(m.with(t, me.Bearer).Call(t.Context(), signinapi.GetMe, wire.None{})), http.StatusUnauthorized)
+		must2(m.with(t, other.Bearer).Call(t.Context(), signinapi.GetMe, wire.None{}))(t)
 	}
 	m.wantNoSecrets()
 }
@@ -242,10 +246,10 @@ func TestTestSignIn(t *testing.T) {
 	t.Parallel()
 	m, ctx := newMockProvider(t), t.Context()
 	c := m.as(t, odb.Admin)
-	start := func() client.TestSignIn {
-		flow := must2(c.TestSignIn(ctx, "company", client.TestSignIn{RedirectURI: loopbackRedirect}))(t).Pending
+	start := func() signinapi.TestSignIn {
+		flow := must2(c.TestSignIn(ctx, "company", signinapi.TestSignIn{RedirectURI: loopbackRedirect}))(t).Pending
 		_, response := m.approve(*flow)
-		return client.TestSignIn{Flow: flow.Flow, Response: response}
+		return signinapi.TestSignIn{Flow: flow.Flow, Response: response}
 	}
 	stored := func() (all []string) {
 		for _, account := range must2(m.store.ListAccounts(ctx))(t) {
@@ -277,16 +281,16 @@ func TestTestSignIn(t *testing.T) {
 	}
 	m.behave(behavior{})
 	step := start()
-	m.wantRejected("test flow", second(c.FinishOIDC(ctx, client.FinishOIDC{Flow: step.Flow, Response: step.Response, Token: true})), "not started on this cluster")
+	m.wantRejected("test flow", second(c.Call(ctx, signinapi.FinishOIDCOp, wire.WithBody(signinapi.FinishOIDC{Flow: step.Flow, Response: step.Response, Token: true}))), "not started on this cluster")
 	if after := stored(); fmt.Sprint(after) != fmt.Sprint(before) {
 		t.Errorf("the accounts and tokens changed from %v to %v", before, after)
 	}
-	for _, invalid := range []client.TestSignIn{{}, {Account: "ann"}, {Device: true, Flow: "x"}} {
+	for _, invalid := range []signinapi.TestSignIn{{}, {Account: "ann"}, {Device: true, Flow: "x"}} {
 		problemOf(t, second(c.TestSignIn(ctx, "company", invalid)), http.StatusUnprocessableEntity)
 	}
-	must2(c.UpdateAccount(ctx, "company:ann", client.UpdateAccount{Role: odb.Developer, Disabled: true}))(t)
+	must2(c.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody("company:ann", accessapi.UpdateAccount{Role: odb.Developer, Disabled: true})))(t)
 	m.define(", enabled: false")
-	if report := must2(c.TestSignInWithDevice(ctx, "company", func(client.OIDCFlow) {}))(t); report.OK || !strings.Contains(report.Error, "company:ann is disabled") {
+	if report := must2(c.TestSignInWithDevice(ctx, "company", func(base.OIDCFlow) {}))(t); report.OK || !strings.Contains(report.Error, "company:ann is disabled") {
 		t.Errorf("got %+v, want a disabled account", report)
 	}
 }

@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -19,15 +21,15 @@ const renewalPassword = "correct horse battery"
 func renewalSecret(n int) string { return fmt.Sprintf("renewal-secret-%032d", n) }
 
 // signInRenewably creates the account ann and signs in with renewalSecret(0).
-func signInRenewably(t *testing.T, r *rig) client.Me {
+func signInRenewably(t *testing.T, r *rig) signinapi.Me {
 	t.Helper()
-	must2(r.as(t, odb.Admin).CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Operator, Password: renewalPassword}))(t)
-	return must2(r.with(t, "").SignIn(t.Context(), client.SignIn{Account: "ann", Password: renewalPassword, Token: true, Renewal: renewalSecret(0)}))(t)
+	must2(r.as(t, odb.Admin).Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Operator, Password: renewalPassword})))(t)
+	return must2(r.with(t, "").Call(t.Context(), signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Account: "ann", Password: renewalPassword, Token: true, Renewal: renewalSecret(0)})))(t)
 }
 
-func renew(t *testing.T, r *rig, from, to int) (client.Me, error) {
+func renew(t *testing.T, r *rig, from, to int) (signinapi.Me, error) {
 	t.Helper()
-	return r.with(t, "").RenewSignIn(t.Context(), client.RenewSignIn{Account: "ann", Renewal: renewalSecret(from), Next: renewalSecret(to)})
+	return r.with(t, "").Call(t.Context(), signinapi.RenewSignInOp, wire.WithBody(signinapi.RenewSignIn{Account: "ann", Renewal: renewalSecret(from), Next: renewalSecret(to)}))
 }
 
 func TestRenewalReplacesTokenAndSecret(t *testing.T) {
@@ -38,26 +40,26 @@ func TestRenewalReplacesTokenAndSecret(t *testing.T) {
 	if left := time.Until(*first.Expires); left < 719*time.Hour || left > 720*time.Hour {
 		t.Errorf("the sign-in ends in %v, want 30 days", left)
 	}
-	_, err := r.with(t, "").SignIn(t.Context(), client.SignIn{Bearer: first.Bearer})
+	_, err := r.with(t, "").Call(t.Context(), signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Bearer: first.Bearer}))
 	problemOf(t, err, http.StatusForbidden)
 
 	r.clock.advance(13 * time.Hour)
-	_, err = r.with(t, first.Bearer).Me(t.Context())
+	_, err = r.with(t, first.Bearer).Call(t.Context(), signinapi.GetMe, wire.None{})
 	problemOf(t, err, http.StatusUnauthorized)
 	second := must2(renew(t, r, 0, 1))(t)
 	r.clock.advance(-13 * time.Hour) // the ODB dates tokens by the real clock
 	if !second.Expires.Equal(*first.Expires) {
 		t.Errorf("renewal moved the end from %v to %v", first.Expires, second.Expires)
 	}
-	must2(r.with(t, second.Bearer).Me(t.Context()))(t)
-	_, err = r.with(t, first.Bearer).Me(t.Context())
+	must2(r.with(t, second.Bearer).Call(t.Context(), signinapi.GetMe, wire.None{}))(t)
+	_, err = r.with(t, first.Bearer).Call(t.Context(), signinapi.GetMe, wire.None{})
 	problemOf(t, err, http.StatusUnauthorized)
 	if again := must2(renew(t, r, 0, 1))(t); again.Bearer != second.Bearer {
 		t.Error("repeating a renewal returned another token")
 	}
 	_, err = renew(t, r, 0, 2)
 	problemOf(t, err, http.StatusUnauthorized)
-	_, err = r.with(t, "").RenewSignIn(t.Context(), client.RenewSignIn{Account: "ann", Renewal: second.Bearer, Next: renewalSecret(2)})
+	_, err = r.with(t, "").Call(t.Context(), signinapi.RenewSignInOp, wire.WithBody(signinapi.RenewSignIn{Account: "ann", Renewal: second.Bearer, Next: renewalSecret(2)}))
 	problemOf(t, err, http.StatusUnauthorized)
 
 	audit := fmt.Sprint(r.audited(t))
@@ -74,29 +76,29 @@ func TestRenewalReplacesTokenAndSecret(t *testing.T) {
 func TestWhatEndsARenewableSignIn(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
-	update := func(in client.UpdateAccount) func(*testing.T, *rig, client.Me) {
-		return func(t *testing.T, r *rig, _ client.Me) {
+	update := func(in accessapi.UpdateAccount) func(*testing.T, *rig, signinapi.Me) {
+		return func(t *testing.T, r *rig, _ signinapi.Me) {
 			t.Helper()
-			must2(r.as(t, odb.Admin).UpdateAccount(t.Context(), "ann", in))(t)
+			must2(r.as(t, odb.Admin).Call(t.Context(), accessapi.UpdateAccountOp, wire.WithNameAndBody("ann", in)))(t)
 		}
 	}
-	for name, end := range map[string]func(*testing.T, *rig, client.Me){
-		"lifetime":     func(_ *testing.T, r *rig, _ client.Me) { r.clock.advance(48 * time.Hour) },
-		"new password": update(client.UpdateAccount{Role: odb.Operator, Password: new("another long password")}),
-		"no password":  update(client.UpdateAccount{Role: odb.Operator, Password: new("")}),
-		"disabled":     update(client.UpdateAccount{Role: odb.Operator, Disabled: true}),
-		"deleted": func(t *testing.T, r *rig, _ client.Me) {
+	for name, end := range map[string]func(*testing.T, *rig, signinapi.Me){
+		"lifetime":     func(_ *testing.T, r *rig, _ signinapi.Me) { r.clock.advance(48 * time.Hour) },
+		"new password": update(accessapi.UpdateAccount{Role: odb.Operator, Password: new("another long password")}),
+		"no password":  update(accessapi.UpdateAccount{Role: odb.Operator, Password: new("")}),
+		"disabled":     update(accessapi.UpdateAccount{Role: odb.Operator, Disabled: true}),
+		"deleted": func(t *testing.T, r *rig, _ signinapi.Me) {
 			t.Helper()
 			must(t, r.store.DeleteAccount(t.Context(), "ann"))
 		},
-		"revoked": func(t *testing.T, r *rig, me client.Me) {
+		"revoked": func(t *testing.T, r *rig, me signinapi.Me) {
 			t.Helper()
 			must(t, r.store.DeleteToken(t.Context(), me.Token))
 		},
-		"sign-out with an overdue token": func(t *testing.T, r *rig, me client.Me) {
+		"sign-out with an overdue token": func(t *testing.T, r *rig, me signinapi.Me) {
 			t.Helper()
 			r.clock.advance(13 * time.Hour)
-			must(t, r.with(t, me.Bearer).SignOut(t.Context()))
+			must(t, r.with(t, me.Bearer).Do(t.Context(), signinapi.SignOut, signinapi.SignOutInput{}))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -138,18 +140,18 @@ func TestBadRenewals(t *testing.T) {
 	r.clock.freeze()
 	signInRenewably(t, r)
 	anonymous := r.with(t, "")
-	for _, in := range []client.SignIn{{Token: true, Renewal: "short"}, {Renewal: renewalSecret(1)}} {
+	for _, in := range []signinapi.SignIn{{Token: true, Renewal: "short"}, {Renewal: renewalSecret(1)}} {
 		in.Account, in.Password = "ann", renewalPassword
-		_, err := anonymous.SignIn(t.Context(), in)
+		_, err := anonymous.Call(t.Context(), signinapi.SignInOp, wire.WithBody(in))
 		problemOf(t, err, http.StatusUnprocessableEntity)
 	}
 	for _, next := range []string{"", renewalSecret(0), strings.Repeat("x", 201)} {
-		_, err := anonymous.RenewSignIn(t.Context(), client.RenewSignIn{Account: "ann", Renewal: renewalSecret(0), Next: next})
+		_, err := anonymous.Call(t.Context(), signinapi.RenewSignInOp, wire.WithBody(signinapi.RenewSignIn{Account: "ann", Renewal: renewalSecret(0), Next: next}))
 		problemOf(t, err, http.StatusUnprocessableEntity)
 	}
 	for i := range 10 {
 		account := []string{"ann", "nobody", "", "a\x00b", strings.Repeat("x", 5000)}[i%5]
-		_, err := anonymous.RenewSignIn(t.Context(), client.RenewSignIn{Account: account, Renewal: renewalSecret(7), Next: renewalSecret(8)})
+		_, err := anonymous.Call(t.Context(), signinapi.RenewSignInOp, wire.WithBody(signinapi.RenewSignIn{Account: account, Renewal: renewalSecret(7), Next: renewalSecret(8)}))
 		problemOf(t, err, http.StatusUnauthorized)
 	}
 	_, err := renew(t, r, 7, 8)

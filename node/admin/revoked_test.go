@@ -4,7 +4,9 @@ import (
 	"net/http"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -14,12 +16,12 @@ func TestRevokedTokenDoesNotThrottleItsAddress(t *testing.T) {
 	r := newRig(t)
 	r.clock.freeze()
 	viewer, local := r.as(t, odb.Viewer), r.with(t, r.local)
-	must2(local.CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Viewer, Password: "correct horse"}))(t)
-	if err := local.DeleteToken(t.Context(), must2(viewer.Me(t.Context()))(t).Token); err != nil {
+	must2(local.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Viewer, Password: "correct horse"})))(t)
+	if err := local.Do(t.Context(), accessapi.DeleteToken, wire.ID{ID: must2(viewer.Call(t.Context(), signinapi.GetMe, wire.None{}))(t).Token}); err != nil {
 		t.Fatal(err)
 	}
 	for range 30 {
-		if _, err := viewer.Me(t.Context()); err == nil {
+		if _, err := viewer.Call(t.Context(), signinapi.GetMe, wire.None{}); err == nil {
 			t.Fatal("the revoked token works")
 		}
 	}

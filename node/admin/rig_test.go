@@ -29,6 +29,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
@@ -38,6 +39,10 @@ import (
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/timeseriesapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -191,9 +196,9 @@ type reply struct {
 }
 
 // problem reads the reply's problem document.
-func (p reply) problem(t *testing.T) client.Problem {
+func (p reply) problem(t *testing.T) api.Problem {
 	t.Helper()
-	var doc client.Problem
+	var doc api.Problem
 	if got := p.header.Get("Content-Type"); got != "application/problem+json" {
 		t.Fatalf("status %d has Content-Type %q, want a problem document: %s", p.status, got, p.body)
 	}
@@ -229,9 +234,9 @@ func (r *rig) call(t *testing.T, method, path, body string, header ...string) re
 }
 
 // problemOf wants err to be a problem with a status.
-func problemOf(t *testing.T, err error, status int) *client.Problem {
+func problemOf(t *testing.T, err error, status int) *api.Problem {
 	t.Helper()
-	p, ok := errors.AsType[*client.Problem](err)
+	p, ok := errors.AsType[*api.Problem](err)
 	if !ok {
 		t.Fatalf("error is %v, want a problem with status %d", err, status)
 	}
@@ -251,7 +256,7 @@ type box struct {
 	registry *service.Registry
 	invoker  *service.Invoker
 	recorder *stats.Recorder
-	asked    atomic.Pointer[client.FiguresQuery]
+	asked    atomic.Pointer[timeseriesapi.FiguresQuery]
 	compiled *service.Prepared
 	running  atomic.Pointer[odb.Snapshot]
 	mu       sync.Mutex
@@ -340,36 +345,36 @@ func (b *box) problemList() []odb.Problem {
 
 func (b *box) Ready() bool { return b.running.Load() != nil }
 
-func (b *box) Status(context.Context) client.Status {
-	return client.Status{Cluster: "test", Revision: b.running.Load().Revision(), Nodes: client.NodeCounts{Up: 1}, Level: true, ODB: client.Part{Kind: "sqlite", State: "up"}}
+func (b *box) Status(context.Context) statusapi.Status {
+	return statusapi.Status{Cluster: "test", Revision: b.running.Load().Revision(), Nodes: statusapi.NodeCounts{Up: 1}, Level: true, ODB: statusapi.Part{Kind: "sqlite", State: "up"}}
 }
 
-func (b *box) Nodes(context.Context) []client.Node {
-	return []client.Node{{SeenBy: []string{}, Name: "node-1", State: "up", Rotation: "online", Roles: []string{"server"}, Ready: true, Revision: b.running.Load().Revision()}}
+func (b *box) Nodes(context.Context) []nodeapi.Node {
+	return []nodeapi.Node{{SeenBy: []string{}, Name: "node-1", State: "up", Rotation: "online", Roles: []string{"server"}, Ready: true, Revision: b.running.Load().Revision()}}
 }
 
-func (b *box) Connections(context.Context, bool) []client.Connection {
-	return []client.Connection{{Name: "partner", Type: "http", Enabled: true, State: "unknown"}}
+func (b *box) Connections(context.Context, bool) []connectionapi.Connection {
+	return []connectionapi.Connection{{Name: "partner", Type: "http", Enabled: true, State: "unknown"}}
 }
 
-func (b *box) Ping(_ context.Context, name string) (client.Ping, error) {
-	return client.Ping{Name: name, State: "down", Error: "connection refused"}, nil
+func (b *box) Ping(_ context.Context, name string) (connectionapi.Ping, error) {
+	return connectionapi.Ping{Name: name, State: "down", Error: "connection refused"}, nil
 }
 
-func (b *box) figures(_ context.Context, all bool) client.Stats {
-	out := client.Stats{Coverage: client.Coverage{Nodes: 1, Of: 1}}
+func (b *box) figures(_ context.Context, all bool) statusapi.Stats {
+	out := statusapi.Stats{Coverage: api.Coverage{Nodes: 1, Of: 1}}
 	if all {
-		out.Coverage = client.Coverage{Nodes: 1, Of: 2, Missing: []string{"other"}}
+		out.Coverage = api.Coverage{Nodes: 1, Of: 2, Missing: []string{"other"}}
 	}
 	for _, f := range b.recorder.Series() {
-		out.Services = append(out.Services, client.Figures{Service: f.Name, Count: f.Total.Count, Errors: f.Total.Errors, InFlight: f.Total.InFlight})
+		out.Services = append(out.Services, timeseriesapi.Figures{Service: f.Name, Count: f.Total.Count, Errors: f.Total.Errors, InFlight: f.Total.InFlight})
 	}
 	return out
 }
 
-func (b *box) figuresRange(_ context.Context, q client.FiguresQuery) (client.FiguresRange, error) {
+func (b *box) figuresRange(_ context.Context, q timeseriesapi.FiguresQuery) (timeseriesapi.FiguresRange, error) {
 	b.asked.Store(&q)
-	return client.FiguresRange{Scope: q.Scope, From: q.From, To: q.To}, nil
+	return timeseriesapi.FiguresRange{Scope: q.Scope, From: q.From, To: q.To}, nil
 }
 
 // Deploy stores packages and their services. A file whose text starts with

@@ -12,6 +12,8 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -164,14 +166,14 @@ func TestTokenRoleIsTheLesser(t *testing.T) {
 		"equal":        {odb.Developer, odb.Developer, odb.Developer},
 	}
 	for name, tc := range tests {
-		me, err := r.with(t, r.mint(t, string(tc.account), tc.token, time.Time{})).Me(t.Context())
+		me, err := r.with(t, r.mint(t, string(tc.account), tc.token, time.Time{})).Call(t.Context(), signinapi.GetMe, wire.None{})
 		if err != nil || me.Role != tc.want || me.Account != string(tc.account) {
 			t.Errorf("%s: got %+v, %v; want role %s", name, me, err, tc.want)
 		}
 	}
 	token := r.mint(t, "developer", odb.Developer, time.Time{})
 	must(t, r.store.UpdateAccount(t.Context(), odb.Account{Name: "developer", Role: odb.Viewer}))
-	if me, err := r.with(t, token).Me(t.Context()); err != nil || me.Role != odb.Viewer {
+	if me, err := r.with(t, token).Call(t.Context(), signinapi.GetMe, wire.None{}); err != nil || me.Role != odb.Viewer {
 		t.Errorf("after the account sank: %+v, %v; want viewer", me, err)
 	}
 }
@@ -179,7 +181,7 @@ func TestTokenRoleIsTheLesser(t *testing.T) {
 func TestLocalToken(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	me, err := r.with(t, r.local).Me(t.Context())
+	me, err := r.with(t, r.local).Call(t.Context(), signinapi.GetMe, wire.None{})
 	if err != nil || me.Account != "local" || me.Role != odb.Admin || me.Expires != nil {
 		t.Errorf("Me() = %+v, %v; want local, admin", me, err)
 	}
@@ -190,7 +192,7 @@ func TestGuessingTokensIsSlowed(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	r.clock.freeze()
-	must2(r.as(t, odb.Viewer).Me(t.Context()))(t)
+	must2(r.as(t, odb.Viewer).Call(t.Context(), signinapi.GetMe, wire.None{}))(t)
 	wrong := func() reply {
 		token, _ := security.NewToken()
 		return r.call(t, http.MethodGet, "/api/v1/me", "", "Authorization", "Bearer "+token)
@@ -207,7 +209,7 @@ func TestGuessingTokensIsSlowed(t *testing.T) {
 	if p := got.problem(t); p.Code != "too_many_requests" {
 		t.Errorf("code is %q", p.Code)
 	}
-	must2(r.as(t, odb.Viewer).Me(t.Context()))(t)
+	must2(r.as(t, odb.Viewer).Call(t.Context(), signinapi.GetMe, wire.None{}))(t)
 	r.clock.advance(20 * time.Minute)
 	if got := wrong(); got.status != http.StatusUnauthorized {
 		t.Errorf("after a pause: %d, want 401", got.status)

@@ -10,6 +10,11 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
@@ -21,8 +26,8 @@ func seal(t *testing.T, r *rig, n int) {
 		fmt.Fprintf(&docs, "kind: security\nname: s%03d\nspec: {type: basic, username: u, password: pw%03d}\n---\n", i, i)
 	}
 	docs.WriteString("kind: security\nname: outside\nspec: {type: basic, username: u, password: {ref: env:PW}}\n")
-	in := client.ApplyRequest{Documents: []client.Document{{Name: "f", Text: docs.String()}}}
-	must2(r.as(t, odb.Developer).Apply(t.Context(), in))(t)
+	in := projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "f", Text: docs.String()}}}
+	must2(r.as(t, odb.Developer).Call(t.Context(), projectapi.Apply, wire.WithBody(in)))(t)
 }
 
 // keysInUse checks that every sealed password opens and returns the keys that seal them.
@@ -39,7 +44,7 @@ func keysInUse(t *testing.T, r *rig) []string {
 		}
 	}
 	var used []string
-	for _, k := range must2(r.as(t, odb.Viewer).Secrets(t.Context()))(t).Keys {
+	for _, k := range must2(r.as(t, odb.Viewer).Call(t.Context(), keyapi.ListSecrets, wire.None{}))(t).Keys {
 		if k.Secrets > 0 {
 			used = append(used, k.ID)
 		}
@@ -48,18 +53,18 @@ func keysInUse(t *testing.T, r *rig) []string {
 }
 
 // rotate asks until the rotation is finished and returns the last answer.
-func rotate(t *testing.T, c *client.Client) client.Rotation {
+func rotate(t *testing.T, c *client.Client) keyapi.Rotation {
 	t.Helper()
-	var in client.RotateKeys
+	var in keyapi.RotateKeys
 	for range 100 {
-		out := must2(c.RotateKeys(t.Context(), in))(t)
+		out := must2(c.Call(t.Context(), keyapi.RotateKeysOp, wire.WithBody(in)))(t)
 		if out.Finished {
 			return out
 		}
 		in.Key = out.Key
 	}
 	t.Fatal("the rotation does not end")
-	return client.Rotation{}
+	return keyapi.Rotation{}
 }
 
 func TestRotate(t *testing.T) {
@@ -79,11 +84,11 @@ func TestRotate(t *testing.T) {
 	if used := keysInUse(t, r); !slices.Equal(used, []string{done.Key}) {
 		t.Errorf("keys in use are %v, want %s", used, done.Key)
 	}
-	hist := must2(adm.History(t.Context(), client.HistoryQuery{Limit: 1}))(t).Items[0]
+	hist := must2(adm.Call(t.Context(), revisionapi.History, revisionapi.HistoryInput{Limit: 1}))(t).Items[0]
 	if hist.Reason != "rotate keys" || hist.Actor != "admin" || len(hist.Changes) != 3 {
 		t.Errorf("the history says %+v", hist)
 	}
-	list := must2(adm.Secrets(t.Context()))(t)
+	list := must2(adm.Call(t.Context(), keyapi.ListSecrets, wire.None{}))(t)
 	if len(list.Keys) != 2 || list.Keys[0].ID != first || list.Keys[0].Primary || !list.Keys[1].Primary || list.Rotating || len(list.Secrets) != 4 {
 		t.Errorf("the list is %+v", list)
 	}
@@ -96,22 +101,22 @@ func TestRotate(t *testing.T) {
 	}
 
 	// The old key is needed for the states before the rotation, and only for them.
-	span := client.ForgottenKey{ID: first, First: 2, Last: hist.Revision - 1}
-	dry := must2(adm.ForgetKeys(t.Context(), client.ForgetKeys{DryRun: true}))(t)
-	if dry.Done || !slices.Equal(dry.Keys, []client.ForgottenKey{span}) || len(r.ring.IDs()) != 2 {
+	span := keyapi.ForgottenKey{ID: first, First: 2, Last: hist.Revision - 1}
+	dry := must2(adm.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{DryRun: true})))(t)
+	if dry.Done || !slices.Equal(dry.Keys, []keyapi.ForgottenKey{span}) || len(r.ring.IDs()) != 2 {
 		t.Errorf("the dry run says %+v, want %+v", dry, span)
 	}
-	must2(adm.Rollback(t.Context(), client.RollbackRequest{Revision: 2}))(t)
-	problemOf(t, second(adm.ForgetKeys(t.Context(), client.ForgetKeys{})), 409)
+	must2(adm.Call(t.Context(), revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: 2})))(t)
+	problemOf(t, second(adm.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{}))), 409)
 	again := rotate(t, adm)
 	if used := keysInUse(t, r); again.Key == done.Key || !slices.Equal(used, []string{again.Key}) {
 		t.Errorf("keys in use are %v, want %s", used, again.Key)
 	}
-	gone := must2(adm.ForgetKeys(t.Context(), client.ForgetKeys{}))(t)
+	gone := must2(adm.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{})))(t)
 	if !gone.Done || len(gone.Keys) != 2 || gone.Keys[0].Last != gone.Keys[1].Last+1 || !slices.Equal(r.ring.IDs(), []string{again.Key}) {
 		t.Errorf("forgotten %+v; the ring has %v", gone, r.ring.IDs())
 	}
-	if more := must2(adm.ForgetKeys(t.Context(), client.ForgetKeys{}))(t); more.Done || len(more.Keys) != 0 {
+	if more := must2(adm.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{})))(t); more.Done || len(more.Keys) != 0 {
 		t.Errorf("forgotten once more: %+v", more)
 	}
 	keysInUse(t, r)
@@ -130,16 +135,16 @@ func TestRotateInParts(t *testing.T) {
 	r := newRig(t)
 	adm := r.as(t, odb.Admin)
 	seal(t, r, 250)
-	first := must2(adm.RotateKeys(t.Context(), client.RotateKeys{}))(t)
+	first := must2(adm.Call(t.Context(), keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{})))(t)
 	if first.Finished || first.Total != 250 || first.Done != 100 {
 		t.Fatalf("the first part is %+v", first)
 	}
-	if l := must2(adm.Secrets(t.Context()))(t); !l.Rotating || l.Keys[0].Secrets != 150 || l.Keys[1].Secrets != 100 {
+	if l := must2(adm.Call(t.Context(), keyapi.ListSecrets, wire.None{}))(t); !l.Rotating || l.Keys[0].Secrets != 150 || l.Keys[1].Secrets != 100 {
 		t.Errorf("in the middle: rotating %t, keys %+v", l.Rotating, l.Keys)
 	}
 	keysInUse(t, r) // all of them open in the middle
-	problemOf(t, second(adm.ForgetKeys(t.Context(), client.ForgetKeys{DryRun: true})), 409)
-	next := must2(adm.RotateKeys(t.Context(), client.RotateKeys{}))(t)
+	problemOf(t, second(adm.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{DryRun: true}))), 409)
+	next := must2(adm.Call(t.Context(), keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{})))(t)
 	if next.Key != first.Key || next.Done != 200 || next.Finished {
 		t.Errorf("taken up: %+v", next)
 	}
@@ -149,11 +154,11 @@ func TestRotateInParts(t *testing.T) {
 	if used := keysInUse(t, r); !slices.Equal(used, []string{first.Key}) {
 		t.Errorf("keys in use are %v", used)
 	}
-	fresh := must2(adm.RotateKeys(t.Context(), client.RotateKeys{}))(t)
+	fresh := must2(adm.Call(t.Context(), keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{})))(t)
 	if fresh.Key == first.Key {
 		t.Error("a new rotation has the old key")
 	}
-	problemOf(t, second(adm.RotateKeys(t.Context(), client.RotateKeys{Key: first.Key})), 409)
+	problemOf(t, second(adm.Call(t.Context(), keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{Key: first.Key}))), 409)
 }
 
 // meddler is a store in which somebody changes a definition just before each of
@@ -182,7 +187,7 @@ func TestRotateMeetsOtherChanges(t *testing.T) {
 	seal(t, r, 120)
 	dev := r.as(t, odb.Developer)
 	store.meddle = func(ctx context.Context) {
-		d, err := dev.Definition(ctx, "security", "s000")
+		d, err := dev.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "security", Name: "s000"})
 		if err != nil {
 			t.Error(err)
 			return
@@ -197,11 +202,11 @@ func TestRotateMeetsOtherChanges(t *testing.T) {
 	if used := keysInUse(t, r); !slices.Equal(used, []string{done.Key}) || done.Done != 120 {
 		t.Errorf("rotated %+v; keys in use are %v", done, used)
 	}
-	if d := must2(dev.Definition(t.Context(), "security", "s000"))(t); !strings.Contains(string(d.Spec), `"username":"uxxx"`) {
+	if d := must2(dev.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "security", Name: "s000"}))(t); !strings.Contains(string(d.Spec), `"username":"uxxx"`) {
 		t.Errorf("another's changes are lost: %s", d.Spec)
 	}
 	store.left.Store(1000)
-	problemOf(t, second(r.as(t, odb.Admin).RotateKeys(t.Context(), client.RotateKeys{})), 409) // it gives up in the end
+	problemOf(t, second(r.as(t, odb.Admin).Call(t.Context(), keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{}))), 409) // it gives up in the end
 }
 
 // What does not open is told and stays as it is; the rest is sealed anew.
@@ -218,11 +223,11 @@ func TestRotateTellsWhatDoesNotOpen(t *testing.T) {
 	if done.Total != 3 || done.Done != 2 || len(done.Failed) != 1 || done.Failed[0].Name != "lost" || !strings.Contains(done.Failed[0].Reason, "cannot be decrypted") {
 		t.Errorf("rotated %+v", done)
 	}
-	list := must2(adm.Secrets(t.Context()))(t)
+	list := must2(adm.Call(t.Context(), keyapi.ListSecrets, wire.None{}))(t)
 	if last := list.Keys[len(list.Keys)-1]; last.ID != "deadbeef" || !last.Missing || last.Secrets != 1 {
 		t.Errorf("the keys are %+v", list.Keys)
 	}
-	if p := problemOf(t, second(adm.ForgetKeys(t.Context(), client.ForgetKeys{})), 409); !strings.Contains(p.Detail, "security/lost") {
+	if p := problemOf(t, second(adm.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{}))), 409); !strings.Contains(p.Detail, "security/lost") {
 		t.Errorf("detail is %q", p.Detail)
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"signalbox.internal/node/admin"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/ops/backup/backupadmin"
@@ -21,6 +20,7 @@ import (
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
 	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -37,7 +37,7 @@ type parts struct {
 	Admit              func(ctx context.Context, changes []odb.Change) error
 	AdmitScheduledMute func(ctx context.Context) error
 	AdmitIntegrations  func(ctx context.Context, level int) error
-	Stats              func(ctx context.Context, all bool) api.Stats
+	Stats              func(ctx context.Context, all bool) statusapi.Stats
 	Backups            backupadmin.Backups
 	BackupSchedules    backupadmin.Schedules
 	Scheduler          jobadmin.Scheduler
@@ -83,7 +83,7 @@ func newAPI(cfg parts, b *box) (*admin.API, error) {
 		Access:     cfg.Access,
 		Audit:      cfg.Audit,
 		Away:       cfg.Away,
-		ODBState:   func() api.Part { return api.Part{} },
+		ODBState:   func() statusapi.Part { return statusapi.Part{} },
 		Registerer: cfg.Registerer,
 	})
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 	"sync/atomic"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/runtime/jobs/jobadmin"
+	"signalbox.internal/node/wire/jobapi"
 )
 
 // scheduler is one that does nothing but count how often it is nudged.
@@ -15,8 +15,8 @@ type scheduler struct {
 	lost   string // id of a run that it does not know
 }
 
-func (*scheduler) Schedule(context.Context) client.Schedule {
-	return client.Schedule{Leader: "node-1", Term: 3, State: "up", Housekeeper: []client.Housekeeper{{Name: "tidy", Does: "tidies up"}}}
+func (*scheduler) Schedule(context.Context) jobapi.Schedule {
+	return jobapi.Schedule{Leader: "node-1", Term: 3, State: "up", Housekeeper: []jobapi.Housekeeper{{Name: "tidy", Does: "tidies up"}}}
 }
 
 func (s *scheduler) Nudge(context.Context) { s.nudged.Add(1) }

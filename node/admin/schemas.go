@@ -13,6 +13,8 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
@@ -93,7 +95,7 @@ func (s *schemas) collect(t reflect.Type, strict bool) {
 // nameOf names a schema: Definition, or DefinitionList for api.List of it.
 // The answer to a refusal is not an odb.Problem and has a name of its own.
 func nameOf(t reflect.Type) string {
-	if t == reflect.TypeFor[api.Finding]() {
+	if t == reflect.TypeFor[healthapi.Finding]() {
 		return "HealthFinding" // Finding is the released name of odb.Finding
 	}
 	if t == reflect.TypeFor[api.Problem]() {
@@ -145,7 +147,7 @@ func (s *schemas) reflect(t reflect.Type) (object, error) {
 	if !s.strict[t] {
 		delete(out, "additionalProperties")
 	}
-	if props, ok := out["properties"].(object); ok && props["spec"] != nil && t != reflect.TypeFor[api.State]() {
+	if props, ok := out["properties"].(object); ok && props["spec"] != nil && t != reflect.TypeFor[revisionapi.State]() {
 		props["spec"] = object{"$ref": refTo("Spec")}
 	}
 	return out, nil

@@ -13,7 +13,13 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/secondfactor"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,7 +28,7 @@ type factorRig struct {
 	*rig
 	t       *testing.T
 	ann     *client.Client // with a token that did not come from a sign-in
-	earlier client.Me      // the sign-in with the password alone
+	earlier signinapi.Me   // the sign-in with the password alone
 }
 
 func newFactorRig(t *testing.T, change func(*parts, *box)) factorRig {
@@ -34,24 +40,24 @@ func newFactorRig(t *testing.T, change func(*parts, *box)) factorRig {
 }
 
 // code returns the code of an enrollment, a number of time steps from now.
-func (r factorRig) code(offer client.Enrollment, steps int) string {
+func (r factorRig) code(offer base.Enrollment, steps int) string {
 	key := must2(base32.StdEncoding.DecodeString(offer.Key))(r.t)
 	return secondfactor.Code(key, r.clock.now().Add(time.Duration(steps)*30*time.Second))
 }
 
-func (r factorRig) enroll() client.Enrollment {
+func (r factorRig) enroll() base.Enrollment {
 	r.t.Helper()
-	offer := must2(r.ann.StartEnrollment(r.t.Context()))(r.t)
-	must2(r.ann.EnableSecondFactor(r.t.Context(), client.EnableSecondFactor{Password: renewalPassword, Ticket: offer.Ticket, Code: r.code(offer, -1)}))(r.t)
+	offer := must2(r.ann.Call(r.t.Context(), signinapi.StartEnrollment, wire.None{}))(r.t)
+	must2(r.ann.Call(r.t.Context(), signinapi.EnableSecondFactorOp, wire.WithBody(signinapi.EnableSecondFactor{Password: renewalPassword, Ticket: offer.Ticket, Code: r.code(offer, -1)})))(r.t)
 	return offer
 }
 
 func (r factorRig) signIn(code, ticket string) error {
-	_, err := r.with(r.t, "").SignIn(r.t.Context(), client.SignIn{Account: "ann", Password: renewalPassword, Code: code, Ticket: ticket, Token: true})
+	_, err := r.with(r.t, "").Call(r.t.Context(), signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Account: "ann", Password: renewalPassword, Code: code, Ticket: ticket, Token: true}))
 	return err
 }
 
-func (r factorRig) rejects(err error, code string) *client.Problem {
+func (r factorRig) rejects(err error, code string) *api.Problem {
 	r.t.Helper()
 	p := problemOf(r.t, err, http.StatusUnauthorized)
 	if p.Code != code {
@@ -69,10 +75,10 @@ func (r factorRig) invalid(err error, pointer string) {
 
 func (r factorRig) earlierSignInEnded() {
 	r.t.Helper()
-	_, err := r.with(r.t, r.earlier.Bearer).Me(r.t.Context())
-	r.rejects(err, client.CodeUnauthorized)
+	_, err := r.with(r.t, r.earlier.Bearer).Call(r.t.Context(), signinapi.GetMe, wire.None{})
+	r.rejects(err, api.CodeUnauthorized)
 	_, err = renew(r.t, r.rig, 0, 1)
-	r.rejects(err, client.CodeUnauthorized)
+	r.rejects(err, api.CodeUnauthorized)
 }
 
 func TestSecondFactorCodesWorkOnce(t *testing.T) {
@@ -82,15 +88,15 @@ func TestSecondFactorCodesWorkOnce(t *testing.T) {
 	offer := r.enroll()
 	r.earlierSignInEnded()
 	for _, code := range []string{"", r.code(offer, -1), r.code(offer, 2), strings.Repeat("9", 10_000)} {
-		r.rejects(r.signIn(code, ""), client.CodeSecondFactor)
+		r.rejects(r.signIn(code, ""), api.CodeSecondFactor)
 	}
-	must2(r.with(t, "").SignIn(t.Context(), client.SignIn{Account: "ann", Password: renewalPassword, Code: r.code(offer, 0), Token: true, Renewal: renewalSecret(2)}))(t)
-	r.rejects(r.signIn(r.code(offer, 0), ""), client.CodeSecondFactor)
+	must2(r.with(t, "").Call(t.Context(), signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Account: "ann", Password: renewalPassword, Code: r.code(offer, 0), Token: true, Renewal: renewalSecret(2)})))(t)
+	r.rejects(r.signIn(r.code(offer, 0), ""), api.CodeSecondFactor)
 	must(t, r.signIn(r.code(offer, 1), ""))
 	must(t, r.signIn(strings.ToLower(offer.RecoveryCodes[9]), ""))
-	r.rejects(r.signIn(offer.RecoveryCodes[9], ""), client.CodeSecondFactor)
+	r.rejects(r.signIn(offer.RecoveryCodes[9], ""), api.CodeSecondFactor)
 	must2(renew(t, r.rig, 2, 3))(t) // using codes ends no sign-in
-	if got := must2(r.ann.SecondFactor(t.Context()))(t); got != (client.SecondFactor{Available: true, Enrolled: true, RecoveryCodes: 9}) {
+	if got := must2(r.ann.Call(t.Context(), signinapi.ShowSecondFactor, wire.None{}))(t); got != (accessapi.SecondFactor{Available: true, Enrolled: true, RecoveryCodes: 9}) {
 		t.Errorf("status is %+v, want 9 recovery codes", got)
 	}
 
@@ -120,15 +126,15 @@ func TestWrongCodesLockTheAccount(t *testing.T) {
 	offer := r.enroll()
 	for i := range 10 {
 		if i == 5 {
-			r.rejects(r.signIn("", ""), client.CodeSecondFactor)
+			r.rejects(r.signIn("", ""), api.CodeSecondFactor)
 		}
-		r.rejects(r.signIn("wrong", ""), client.CodeSecondFactor)
+		r.rejects(r.signIn("wrong", ""), api.CodeSecondFactor)
 	}
 	r.clock.advance(time.Minute) // the address may try again
 	if p := problemOf(t, r.signIn(r.code(offer, 0), ""), http.StatusTooManyRequests); !strings.Contains(p.Detail, "locked") {
 		t.Errorf("got %v, want a locked account", p)
 	}
-	must2(r.with(t, r.local).ResetSecondFactor(t.Context(), "ann"))(t)
+	must2(r.with(t, r.local).Call(t.Context(), accessapi.ResetSecondFactor, wire.Name{Name: "ann"}))(t)
 	must(t, r.signIn("", ""))
 }
 
@@ -140,30 +146,30 @@ func TestEveryUseOfThePasswordNeedsTheSecondFactor(t *testing.T) {
 	if got := r.call(t, http.MethodPost, "/api/v1/session", `{"account":"ann","password":"`+renewalPassword+`"}`); got.status != http.StatusUnauthorized || got.header.Get("Set-Cookie") != "" {
 		t.Errorf("a browser without a code got %d %s", got.status, got.body)
 	}
-	r.invalid(r.ann.ChangePassword(ctx, client.ChangePassword{Current: renewalPassword, Password: renewalPassword}), "/code")
-	_, err := r.ann.DisableSecondFactor(ctx, client.DisableSecondFactor{Password: renewalPassword})
+	r.invalid(r.ann.Do(ctx, signinapi.ChangePasswordOp, wire.WithBody(signinapi.ChangePassword{Current: renewalPassword, Password: renewalPassword})), "/code")
+	_, err := r.ann.Call(ctx, signinapi.DisableSecondFactorOp, wire.WithBody(signinapi.DisableSecondFactor{Password: renewalPassword}))
 	r.invalid(err, "/code")
-	must(t, r.ann.ChangePassword(ctx, client.ChangePassword{Current: renewalPassword, Password: renewalPassword, Code: r.code(old, 0)}))
-	must2(r.as(t, odb.Admin).UpdateAccount(ctx, "ann", client.UpdateAccount{Role: odb.Operator, Password: new(renewalPassword)}))(t)
-	r.rejects(r.signIn("", ""), client.CodeSecondFactor)
+	must(t, r.ann.Do(ctx, signinapi.ChangePasswordOp, wire.WithBody(signinapi.ChangePassword{Current: renewalPassword, Password: renewalPassword, Code: r.code(old, 0)})))
+	must2(r.as(t, odb.Admin).Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody("ann", accessapi.UpdateAccount{Role: odb.Operator, Password: new(renewalPassword)})))(t)
+	r.rejects(r.signIn("", ""), api.CodeSecondFactor)
 
-	next := must2(r.ann.StartEnrollment(ctx))(t)
-	r.rejects(r.signIn(r.code(next, 0), next.Ticket), client.CodeSecondFactor)
-	valid := client.EnableSecondFactor{Password: renewalPassword, Ticket: next.Ticket, Code: r.code(next, 0), CurrentCode: old.RecoveryCodes[0]}
-	for pointer, spoil := range map[string]func(*client.EnableSecondFactor){
-		"/current_code": func(in *client.EnableSecondFactor) { in.CurrentCode = "" },
-		"/password":     func(in *client.EnableSecondFactor) { in.Password = "wrong" },
-		"/code":         func(in *client.EnableSecondFactor) { in.Code = next.RecoveryCodes[0] },
-		"/ticket":       func(in *client.EnableSecondFactor) { in.Ticket = old.Ticket },
+	next := must2(r.ann.Call(ctx, signinapi.StartEnrollment, wire.None{}))(t)
+	r.rejects(r.signIn(r.code(next, 0), next.Ticket), api.CodeSecondFactor)
+	valid := signinapi.EnableSecondFactor{Password: renewalPassword, Ticket: next.Ticket, Code: r.code(next, 0), CurrentCode: old.RecoveryCodes[0]}
+	for pointer, spoil := range map[string]func(*signinapi.EnableSecondFactor){
+		"/current_code": func(in *signinapi.EnableSecondFactor) { in.CurrentCode = "" },
+		"/password":     func(in *signinapi.EnableSecondFactor) { in.Password = "wrong" },
+		"/code":         func(in *signinapi.EnableSecondFactor) { in.Code = next.RecoveryCodes[0] },
+		"/ticket":       func(in *signinapi.EnableSecondFactor) { in.Ticket = old.Ticket },
 	} {
 		in := valid
 		spoil(&in)
-		_, err = r.ann.EnableSecondFactor(ctx, in)
+		_, err = r.ann.Call(ctx, signinapi.EnableSecondFactorOp, wire.WithBody(in))
 		r.invalid(err, pointer)
 	}
-	must2(r.ann.EnableSecondFactor(ctx, valid))(t)
-	r.rejects(r.signIn(old.RecoveryCodes[1], ""), client.CodeSecondFactor)
-	must2(r.ann.DisableSecondFactor(ctx, client.DisableSecondFactor{Password: renewalPassword, Code: r.code(next, 1)}))(t)
+	must2(r.ann.Call(ctx, signinapi.EnableSecondFactorOp, wire.WithBody(valid)))(t)
+	r.rejects(r.signIn(old.RecoveryCodes[1], ""), api.CodeSecondFactor)
+	must2(r.ann.Call(ctx, signinapi.DisableSecondFactorOp, wire.WithBody(signinapi.DisableSecondFactor{Password: renewalPassword, Code: r.code(next, 1)})))(t)
 	must(t, r.signIn("", ""))
 }
 
@@ -173,38 +179,38 @@ func TestEnrollingEndsTheCallersRenewal(t *testing.T) {
 	r := newFactorRig(t, nil)
 	r.ann = r.with(t, r.earlier.Bearer)
 	r.enroll()
-	must2(r.ann.Me(t.Context()))(t)
+	must2(r.ann.Call(t.Context(), signinapi.GetMe, wire.None{}))(t)
 	_, err := renew(t, r.rig, 0, 1)
-	r.rejects(err, client.CodeUnauthorized)
+	r.rejects(err, api.CodeUnauthorized)
 }
 
 func TestRequiredSecondFactor(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
-	r, ctx, required := newFactorRig(t, nil), t.Context(), client.RequireSecondFactor{Required: true}
+	r, ctx, required := newFactorRig(t, nil), t.Context(), accessapi.RequireSecondFactor{Required: true}
 	boss := r.as(t, odb.Admin)
-	_, err := boss.RequireSecondFactor(ctx, "viewer", required)
+	_, err := boss.Call(ctx, accessapi.RequireSecondFactorOp, wire.WithNameAndBody("viewer", required))
 	problemOf(t, err, http.StatusBadRequest) // it has no password
-	must2(boss.RequireSecondFactor(ctx, "ann", required))(t)
+	must2(boss.Call(ctx, accessapi.RequireSecondFactorOp, wire.WithNameAndBody("ann", required)))(t)
 	r.earlierSignInEnded()
-	problemOf(t, r.ann.ChangePassword(ctx, client.ChangePassword{Current: renewalPassword, Password: renewalPassword}), http.StatusConflict)
-	_, err = r.with(t, "").SignIn(ctx, client.SignIn{Account: "ann", Password: "wrong"})
-	if r.rejects(err, client.CodeUnauthorized).Enrollment != nil {
+	problemOf(t, r.ann.Do(ctx, signinapi.ChangePasswordOp, wire.WithBody(signinapi.ChangePassword{Current: renewalPassword, Password: renewalPassword})), http.StatusConflict)
+	_, err = r.with(t, "").Call(ctx, signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Account: "ann", Password: "wrong"}))
+	if r.rejects(err, api.CodeUnauthorized).Enrollment != nil {
 		t.Error("a wrong password got an enrollment")
 	}
 
-	expired := *r.rejects(r.signIn("", ""), client.CodeEnrollment).Enrollment
+	expired := *r.rejects(r.signIn("", ""), api.CodeEnrollment).Enrollment
 	r.clock.advance(16 * time.Minute)
-	offer := *r.rejects(r.signIn(r.code(expired, 0), expired.Ticket), client.CodeEnrollment).Enrollment
-	r.rejects(r.signIn("wrong", offer.Ticket), client.CodeSecondFactor)
+	offer := *r.rejects(r.signIn(r.code(expired, 0), expired.Ticket), api.CodeEnrollment).Enrollment
+	r.rejects(r.signIn("wrong", offer.Ticket), api.CodeSecondFactor)
 	must(t, r.signIn(r.code(offer, 0), offer.Ticket))
-	r.rejects(r.signIn(r.code(offer, 0), offer.Ticket), client.CodeSecondFactor)
-	_, err = r.ann.DisableSecondFactor(ctx, client.DisableSecondFactor{Password: renewalPassword, Code: r.code(offer, 1)})
+	r.rejects(r.signIn(r.code(offer, 0), offer.Ticket), api.CodeSecondFactor)
+	_, err = r.ann.Call(ctx, signinapi.DisableSecondFactorOp, wire.WithBody(signinapi.DisableSecondFactor{Password: renewalPassword, Code: r.code(offer, 1)}))
 	problemOf(t, err, http.StatusConflict)
 
-	must2(boss.ResetSecondFactor(ctx, "ann"))(t)
-	r.rejects(r.signIn(r.code(offer, 1), offer.Ticket), client.CodeEnrollment)
-	must2(boss.RequireSecondFactor(ctx, "ann", client.RequireSecondFactor{}))(t)
+	must2(boss.Call(ctx, accessapi.ResetSecondFactor, wire.Name{Name: "ann"}))(t)
+	r.rejects(r.signIn(r.code(offer, 1), offer.Ticket), api.CodeEnrollment)
+	must2(boss.Call(ctx, accessapi.RequireSecondFactorOp, wire.WithNameAndBody("ann", accessapi.RequireSecondFactor{})))(t)
 	must(t, r.signIn("", ""))
 }
 
@@ -238,10 +244,10 @@ func TestEarlierSignInsDoNotBypassTheRequirement(t *testing.T) {
 	store := &interruptedTokens{}
 	r, ctx := newFactorRig(t, func(cfg *parts, b *box) { store.Store, cfg.Store = b.store, store }), t.Context()
 	require := func(required bool) error {
-		_, err := r.as(t, odb.Admin).RequireSecondFactor(ctx, "ann", client.RequireSecondFactor{Required: required})
+		_, err := r.as(t, odb.Admin).Call(ctx, accessapi.RequireSecondFactorOp, wire.WithNameAndBody("ann", accessapi.RequireSecondFactor{Required: required}))
 		return err
 	}
-	token := must2(r.with(t, "").SignIn(ctx, client.SignIn{Account: "ann", Password: renewalPassword, Token: true}))(t).Bearer
+	token := must2(r.with(t, "").Call(ctx, signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Account: "ann", Password: renewalPassword, Token: true})))(t).Bearer
 	var cookies []string
 	for _, body := range []string{`{"account":"ann","password":"` + renewalPassword + `"}`, `{"bearer":"` + token + `"}`} {
 		cookie, _, _ := strings.Cut(r.call(t, http.MethodPost, "/api/v1/session", body).header.Get("Set-Cookie"), ";")
@@ -261,14 +267,14 @@ func TestEarlierSignInsDoNotBypassTheRequirement(t *testing.T) {
 	problemOf(t, require(true), http.StatusServiceUnavailable)
 	must(t, require(true))
 	browsersGet(http.StatusUnauthorized)
-	_, err := r.with(t, token).Me(ctx)
-	r.rejects(err, client.CodeUnauthorized)
+	_, err := r.with(t, token).Call(ctx, signinapi.GetMe, wire.None{})
+	r.rejects(err, api.CodeUnauthorized)
 	r.earlierSignInEnded()
 
 	must(t, require(false))
 	r.clock.advance(time.Minute) // the address may try again
 	store.before.Store(new(func() error { return require(true) }))
-	r.rejects(r.signIn("", ""), client.CodeUnauthorized)
+	r.rejects(r.signIn("", ""), api.CodeUnauthorized)
 }
 
 func TestIdentityProviderAccountsHaveNoSecondFactor(t *testing.T) {
@@ -276,19 +282,19 @@ func TestIdentityProviderAccountsHaveNoSecondFactor(t *testing.T) {
 	m, ctx := newMockProvider(t), t.Context()
 	me := must2(m.signIn(nil))(t)
 	user, boss := m.with(t, me.Bearer), m.as(t, odb.Admin)
-	_, start := user.StartEnrollment(ctx)
-	_, enable := user.EnableSecondFactor(ctx, client.EnableSecondFactor{})
-	_, disable := user.DisableSecondFactor(ctx, client.DisableSecondFactor{})
-	_, require := boss.RequireSecondFactor(ctx, me.Account, client.RequireSecondFactor{Required: true})
+	_, start := user.Call(ctx, signinapi.StartEnrollment, wire.None{})
+	_, enable := user.Call(ctx, signinapi.EnableSecondFactorOp, wire.WithBody(signinapi.EnableSecondFactor{}))
+	_, disable := user.Call(ctx, signinapi.DisableSecondFactorOp, wire.WithBody(signinapi.DisableSecondFactor{}))
+	_, require := boss.Call(ctx, accessapi.RequireSecondFactorOp, wire.WithNameAndBody(me.Account, accessapi.RequireSecondFactor{Required: true}))
 	for _, err := range []error{start, enable, disable, require} {
 		if p := problemOf(t, err, http.StatusBadRequest); !strings.Contains(p.Detail, "no local password") {
 			t.Errorf("got %v, want the reason", p)
 		}
 	}
-	if got := must2(boss.ResetSecondFactor(ctx, me.Account))(t); got.SecondFactor != nil || got.Identity != "company" {
+	if got := must2(boss.Call(ctx, accessapi.ResetSecondFactor, wire.Name{Name: me.Account}))(t); got.SecondFactor != nil || got.Identity != "company" {
 		t.Errorf("after a reset, the account is %+v", got)
 	}
-	if got := must2(user.SecondFactor(ctx))(t); got.Available {
+	if got := must2(user.Call(ctx, signinapi.ShowSecondFactor, wire.None{}))(t); got.Available {
 		t.Errorf("the status is %+v, want unavailable", got)
 	}
 	if again := must2(m.signIn(nil))(t); again.Account != me.Account {
@@ -301,9 +307,9 @@ func TestSecondFactorWaitsForOlderMembers(t *testing.T) {
 	r := newFactorRig(t, func(_ *parts, b *box) {
 		b.secondFactorErr = odb.Errorf(odb.Invalid, "", "", "node old lacks it")
 	})
-	_, start := r.ann.StartEnrollment(t.Context())
-	_, enable := r.ann.EnableSecondFactor(t.Context(), client.EnableSecondFactor{})
-	_, require := r.as(t, odb.Admin).RequireSecondFactor(t.Context(), "ann", client.RequireSecondFactor{Required: true})
+	_, start := r.ann.Call(t.Context(), signinapi.StartEnrollment, wire.None{})
+	_, enable := r.ann.Call(t.Context(), signinapi.EnableSecondFactorOp, wire.WithBody(signinapi.EnableSecondFactor{}))
+	_, require := r.as(t, odb.Admin).Call(t.Context(), accessapi.RequireSecondFactorOp, wire.WithNameAndBody("ann", accessapi.RequireSecondFactor{Required: true}))
 	for _, err := range []error{start, enable, require} {
 		if err == nil || !strings.Contains(err.Error(), "node old") {
 			t.Errorf("got %v, want the older member", err)
@@ -317,14 +323,14 @@ func TestKeysOfSecondFactorsAreNotForgotten(t *testing.T) {
 	r.enroll()
 	old := r.ring.Primary()
 	must2(r.ring.Rotate())(t)
-	_, err := r.as(t, odb.Admin).ForgetKeys(t.Context(), client.ForgetKeys{})
+	_, err := r.as(t, odb.Admin).Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{}))
 	problemOf(t, err, http.StatusConflict)
 
 	must(t, r.ring.Forget(old))
 	if p := problemOf(t, r.signIn("123456", ""), http.StatusConflict); !strings.Contains(p.Detail, "second-factor reset") {
 		t.Errorf("without the key: %v, want advice", p)
 	}
-	if got := must2(r.as(t, odb.Admin).RotateKeys(t.Context(), client.RotateKeys{}))(t); len(got.Failed) != 1 || got.Failed[0].Name != "ann" {
+	if got := must2(r.as(t, odb.Admin).Call(t.Context(), keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{})))(t); len(got.Failed) != 1 || got.Failed[0].Name != "ann" {
 		t.Errorf("the rotation reports %+v, want ann", got.Failed)
 	}
 }

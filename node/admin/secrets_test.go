@@ -7,7 +7,9 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -54,7 +56,7 @@ func TestSecretsStayInside(t *testing.T) {
 		keep(from(t, r.api, 2, "hush-signin-7", "hush-signin-7")) // typed into the wrong field
 	}
 	post("/accounts/ann/unlock", `{}`)
-	token := must2(adm.CreateToken(ctx, client.CreateToken{Account: "ann", NoExpiry: true}))(t)
+	token := must2(adm.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "ann", NoExpiry: true})))(t)
 	secrets = append(secrets, token.Secret, r.local, r.tokens[odb.Admin])
 
 	ring := must2(os.ReadFile(r.ring.Path()))(t)
@@ -103,7 +105,7 @@ func claimWith(t *testing.T, r *rig, post func(path, body string, header ...stri
 	post("/claim", `{"code":"HUSH-CODE-WRNG","password":"hush-claimed-8"}`, "Authorization", "")
 	post("/claim", `{"code":"`+code+`","name":"hush/name","password":"hush-claimed-8"}`, "Authorization", "")
 	post("/claim", `{"code":"`+code+`","name":["hush-claimed-8"],"password":"hush-claimed-8"}`, "Authorization", "")
-	got := must2(r.with(t, "").Claim(t.Context(), client.Claim{Code: code, Password: "hush-claimed-8"}))(t)
+	got := must2(r.with(t, "").Call(t.Context(), signinapi.ClaimOp, wire.WithBody(signinapi.Claim{Code: code, Password: "hush-claimed-8"})))(t)
 	post("/claim", `{"code":"`+code+`","password":"hush-claimed-8"}`, "Authorization", "")
 	post("/claim-code", `{}`)
 	return []string{"hush-claimed-8", "HUSH-CODE-WRNG", code, strings.ReplaceAll(code, "-", ""), got.Token}

@@ -9,7 +9,11 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -85,7 +89,7 @@ func TestServicesShowWhatRuns(t *testing.T) {
 		must2(r.as(t, odb.Operator).Invoke(ctx, "demo.echo", nil, ""))(t)
 	}
 	var names []string
-	for _, s := range must2(view.Services(ctx))(t) {
+	for _, s := range must2(view.List(ctx, serviceapi.ListServices, wire.None{}))(t) {
 		names = append(names, s.Name)
 		if !s.Running || !s.Enabled || s.Engine != "go" {
 			t.Errorf("service is %+v", s)
@@ -94,34 +98,34 @@ func TestServicesShowWhatRuns(t *testing.T) {
 	if len(names) != 7 || !slices.IsSorted(names) {
 		t.Errorf("services are %v", names)
 	}
-	echo := must2(view.Service(ctx, "demo.echo"))(t)
+	echo := must2(view.Call(ctx, serviceapi.ShowService, wire.Name{Name: "demo.echo"}))(t)
 	if echo.Doc != "Answers its input." || echo.Figures == nil || echo.Figures.Count != 3 {
 		t.Errorf("demo.echo is %+v", echo)
 	}
-	if s := must2(view.Service(ctx, "demo.strict"))(t); !strings.Contains(string(s.Input), `"required"`) {
+	if s := must2(view.Call(ctx, serviceapi.ShowService, wire.Name{Name: "demo.strict"}))(t); !strings.Contains(string(s.Input), `"required"`) {
 		t.Errorf("input schema is %s", s.Input)
 	}
-	if s := must2(view.Service(ctx, "demo.slow"))(t); s.TimeoutMS != 20 {
+	if s := must2(view.Call(ctx, serviceapi.ShowService, wire.Name{Name: "demo.slow"}))(t); s.TimeoutMS != 20 {
 		t.Errorf("timeout is %d ms", s.TimeoutMS)
 	}
-	problemOf(t, second(view.Service(ctx, "demo.none")), 404)
-	if v := must2(view.Versions(ctx, "demo.echo"))(t); len(v) != 1 || !v[0].Current || v[0].Hash != "" {
+	problemOf(t, second(view.Call(ctx, serviceapi.ShowService, wire.Name{Name: "demo.none"})), 404)
+	if v := must2(view.List(ctx, serviceapi.ListVersions, wire.Name{Name: "demo.echo"}))(t); len(v) != 1 || !v[0].Current || v[0].Hash != "" {
 		t.Errorf("versions of a Go service are %+v", v)
 	}
-	problemOf(t, second(view.Source(ctx, "demo.echo", "")), 400)
-	problemOf(t, second(r.as(t, odb.Developer).RollbackService(ctx, "demo.echo", client.RollbackService{})), 400)
-	stats := must2(view.Stats(ctx))(t)
+	problemOf(t, second(view.Call(ctx, serviceapi.ShowSource, serviceapi.ShowSourceInput{Name: "demo.echo"})), 400)
+	problemOf(t, second(r.as(t, odb.Developer).Call(ctx, serviceapi.RollbackServiceOp, wire.WithNameAndBody("demo.echo", serviceapi.RollbackService{}))), 400)
+	stats := must2(view.Call(ctx, statusapi.GetStats, statusapi.StatsInput{}))(t)
 	if len(stats.Services) != 1 || stats.Services[0].Service != "demo.echo" || stats.Channels == nil {
 		t.Errorf("stats are %+v", stats)
 	}
 }
 
-func pack(name string, files ...string) client.Package {
+func pack(name string, files ...string) api.Package {
 	content := map[string][]byte{}
 	for i := 0; i+1 < len(files); i += 2 {
 		content[files[i]] = []byte(files[i+1])
 	}
-	return client.NewPackage(name, content)
+	return api.NewPackage(name, content)
 }
 
 func TestDeployAndRollBack(t *testing.T) {
@@ -133,48 +137,48 @@ func TestDeployAndRollBack(t *testing.T) {
 		return string(must2(dev.Invoke(ctx, "hello.say", nil, ""))(t).Body)
 	}
 
-	one := must2(dev.Deploy(ctx, client.DeployRequest{Packages: []client.Package{pack("hello", "hello.say", "one", "hello.other", "x")}, Reason: "first"}))(t)
+	one := must2(dev.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pack("hello", "hello.say", "one", "hello.other", "x")}, Reason: "first"})))(t)
 	if one.Package != "hello" || !slices.Equal(one.Services, []string{"hello.other", "hello.say"}) || len(one.Packages) != 1 || !one.Packages[0].Changed {
 		t.Errorf("deployed %+v", one)
 	}
-	if len(one.Nodes) != 1 || one.Nodes[0] != (client.DeployedNode{Name: "node-1", OK: true}) {
+	if len(one.Nodes) != 1 || one.Nodes[0] != (serviceapi.DeployedNode{Name: "node-1", OK: true}) {
 		t.Errorf("nodes are %+v", one.Nodes)
 	}
 	if say() != `"one"` {
 		t.Errorf("the service says %s", say())
 	}
-	two := must2(dev.Deploy(ctx, client.DeployRequest{Packages: []client.Package{pack("hello", "hello.say", "two", "hello.other", "x"), pack("more", "more.a", "\xff\x00")}}))(t)
+	two := must2(dev.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pack("hello", "hello.say", "two", "hello.other", "x"), pack("more", "more.a", "\xff\x00")}})))(t)
 	if two.Package != "hello,more" || two.Revision != one.Revision+1 || say() != `"two"` {
 		t.Errorf("deployed %+v, says %s", two, say())
 	}
-	again := must2(dev.Deploy(ctx, client.DeployRequest{Packages: []client.Package{pack("hello", "hello.say", "two", "hello.other", "x")}}))(t)
+	again := must2(dev.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pack("hello", "hello.say", "two", "hello.other", "x")}})))(t)
 	if again.Revision != two.Revision || again.Packages[0].Changed {
 		t.Errorf("the same code again gave %+v", again)
 	}
 
-	versions := must2(dev.Versions(ctx, "hello.say"))(t)
+	versions := must2(dev.List(ctx, serviceapi.ListVersions, wire.Name{Name: "hello.say"}))(t)
 	if len(versions) != 2 || !versions[0].Current || versions[0].Hash != two.Packages[0].Hash || versions[1].Hash != one.Packages[0].Hash || versions[0].By != "developer" {
 		t.Errorf("versions are %+v", versions)
 	}
-	source := must2(dev.Source(ctx, "hello.say", one.Packages[0].Hash))(t)
+	source := must2(dev.Call(ctx, serviceapi.ShowSource, serviceapi.ShowSourceInput{Name: "hello.say", Hash: one.Packages[0].Hash}))(t)
 	if source.Package != "hello" || string(source.Files["hello.say"].Bytes()) != "one" {
 		t.Errorf("source is %+v", source)
 	}
-	if f := must2(dev.Source(ctx, "more.a", ""))(t).Files["more.a"]; string(f.Bytes()) != "\xff\x00" || f.Text != "" {
+	if f := must2(dev.Call(ctx, serviceapi.ShowSource, serviceapi.ShowSourceInput{Name: "more.a"}))(t).Files["more.a"]; string(f.Bytes()) != "\xff\x00" || f.Text != "" {
 		t.Errorf("a binary file came back as %+v", f)
 	}
-	problemOf(t, second(dev.Source(ctx, "hello.say", two.Packages[1].Hash)), 404)
+	problemOf(t, second(dev.Call(ctx, serviceapi.ShowSource, serviceapi.ShowSourceInput{Name: "hello.say", Hash: two.Packages[1].Hash})), 404)
 
-	back := must2(dev.RollbackService(ctx, "hello.say", client.RollbackService{Reason: "two is bad"}))(t)
+	back := must2(dev.Call(ctx, serviceapi.RollbackServiceOp, wire.WithNameAndBody("hello.say", serviceapi.RollbackService{Reason: "two is bad"})))(t)
 	if say() != `"one"` || back.Packages[0].Hash != one.Packages[0].Hash || !back.Nodes[0].OK {
 		t.Errorf("rolled back to %+v, says %s", back, say())
 	}
-	must2(dev.RollbackService(ctx, "hello.say", client.RollbackService{Hash: two.Packages[0].Hash}))(t)
+	must2(dev.Call(ctx, serviceapi.RollbackServiceOp, wire.WithNameAndBody("hello.say", serviceapi.RollbackService{Hash: two.Packages[0].Hash})))(t)
 	if say() != `"two"` {
 		t.Errorf("rolled forward it says %s", say())
 	}
-	problemOf(t, second(dev.RollbackService(ctx, "more.a", client.RollbackService{})), 409)
-	problemOf(t, second(dev.RollbackService(ctx, "hello.say", client.RollbackService{Hash: "none"})), 404)
+	problemOf(t, second(dev.Call(ctx, serviceapi.RollbackServiceOp, wire.WithNameAndBody("more.a", serviceapi.RollbackService{}))), 409)
+	problemOf(t, second(dev.Call(ctx, serviceapi.RollbackServiceOp, wire.WithNameAndBody("hello.say", serviceapi.RollbackService{Hash: "none"}))), 404)
 }
 
 func TestDeployRefuses(t *testing.T) {
@@ -183,9 +187,9 @@ func TestDeployRefuses(t *testing.T) {
 	r := newRig(t)
 	ctx, dev := t.Context(), r.as(t, odb.Developer)
 	before := r.running.Load().Revision()
-	p := problemOf(t, second(dev.Deploy(ctx, client.DeployRequest{Packages: []client.Package{pack("bad", "a", "error: no such thing"), pack("good", "g", "x")}})), 422)
-	want := client.BuildMessage{Package: "bad", File: "a", Line: 3, Column: 7, Text: "error: no such thing"}
-	if p.Code != client.CodeBuild || len(p.Messages) != 1 || p.Messages[0] != want || !strings.Contains(p.Error(), "a:3:7: error: no such thing") {
+	p := problemOf(t, second(dev.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pack("bad", "a", "error: no such thing"), pack("good", "g", "x")}}))), 422)
+	want := api.BuildMessage{Package: "bad", File: "a", Line: 3, Column: 7, Text: "error: no such thing"}
+	if p.Code != api.CodeBuild || len(p.Messages) != 1 || p.Messages[0] != want || !strings.Contains(p.Error(), "a:3:7: error: no such thing") {
 		t.Errorf("problem is %+v", p)
 	}
 	bodies := map[string]struct {
@@ -236,14 +240,14 @@ func TestPing(t *testing.T) {
 	r := newRig(t)
 	create(t, r.as(t, odb.Developer), "outgoing", "partner", `{"url":"https://partner.example"}`)
 	op := r.as(t, odb.Operator)
-	if p := must2(op.Ping(t.Context(), "partner"))(t); p.OK || p.State != "down" || p.Error == "" {
+	if p := must2(op.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "partner"}))(t); p.OK || p.State != "down" || p.Error == "" {
 		t.Errorf("ping is %+v", p)
 	}
-	problemOf(t, second(op.Ping(t.Context(), "nobody")), 404)
-	if got := r.call(t, "POST", "/api/v1/definitions/service/demo.echo/ping", ""); got.problem(t).Code != client.CodeNotApplicable {
+	problemOf(t, second(op.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "nobody"})), 404)
+	if got := r.call(t, "POST", "/api/v1/definitions/service/demo.echo/ping", ""); got.problem(t).Code != api.CodeNotApplicable {
 		t.Errorf("a service was pinged: %d", got.status)
 	}
-	if c := must2(op.Connections(t.Context()))(t); len(c) != 1 || c[0].Name != "partner" {
+	if c := must2(op.List(t.Context(), statusapi.ListConnections, statusapi.ListConnectionsInput{}))(t); len(c) != 1 || c[0].Name != "partner" {
 		t.Errorf("connections are %+v", c)
 	}
 }

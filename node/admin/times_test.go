@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,7 +28,7 @@ func TestTimesInRequests(t *testing.T) {
 	if got := j.call(t, http.MethodPost, "/api/v1/jobs/hourly/pause", `{"until":"7d"}`); got.status != http.StatusOK {
 		t.Fatalf("pause: %d %s", got.status, got.body)
 	}
-	if until := must2(j.Job(t.Context(), "hourly"))(t).Pause.Until; until.Before(earliest) || until.After(earliest.Add(time.Hour)) {
+	if until := must2(j.Call(t.Context(), jobapi.ShowJob, wire.Name{Name: "hourly"}))(t).Pause.Until; until.Before(earliest) || until.After(earliest.Add(time.Hour)) {
 		t.Errorf("paused until %v, want %v", until, earliest)
 	}
 }

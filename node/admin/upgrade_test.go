@@ -6,22 +6,23 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/rolling/upgradeadmin"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 // upgrades begins whatever it is told.
 type upgrades struct {
 	upgradeadmin.Node
-	last client.Upgrade
+	last upgradeapi.Upgrade
 }
 
-func (u *upgrades) Begin(_ context.Context, in client.BeginUpgrade) (client.Upgrade, error) {
-	u.last = client.Upgrade{State: client.UpgradeLeaving, File: in.File, From: "1", To: "2"}
+func (u *upgrades) Begin(_ context.Context, in upgradeapi.BeginUpgrade) (upgradeapi.Upgrade, error) {
+	u.last = upgradeapi.Upgrade{State: upgradeapi.UpgradeLeaving, File: in.File, From: "1", To: "2"}
 	return u.last, nil
 }
 
-func (u *upgrades) State() client.Upgrade { return u.last }
+func (u *upgrades) State() upgradeapi.Upgrade { return u.last }
 
 // Which program a box runs is decided on that box: an administrator elsewhere, whoever it
 // is, cannot.
@@ -37,7 +38,7 @@ func TestUpgradeIsForTheBox(t *testing.T) {
 	if got.status != http.StatusAccepted {
 		t.Errorf("the box gets %d", got.status)
 	}
-	if now, err := r.with(t, r.local).Upgrade(t.Context()); err != nil || now.File != "/usr/bin/signalbox" || now.Over() {
+	if now, err := r.with(t, r.local).Call(t.Context(), upgradeapi.GetUpgrade, wire.None{}); err != nil || now.File != "/usr/bin/signalbox" || now.Over() {
 		t.Errorf("the state is %+v, %v", now, err)
 	}
 	if log := r.log.String(); !strings.Contains(log, "the node's program is changed") {

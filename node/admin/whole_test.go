@@ -10,6 +10,13 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/access"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,11 +25,11 @@ const (
 	secondSecret = "another good password"
 )
 
-func define(t *testing.T, c *client.Client, name, reason string) client.Written {
+func define(t *testing.T, c *client.Client, name, reason string) definitionapi.Written {
 	t.Helper()
-	return must2(c.CreateDefinition(t.Context(), "outgoing", client.CreateDefinition{
+	return must2(c.Call(t.Context(), definitionapi.CreateDefinitionOp, definitionapi.CreateDefinitionInput{Kind: "outgoing", Body: definitionapi.CreateDefinition{
 		Name: name, Spec: []byte(`{"url":"http://127.0.0.1:9/` + name + `"}`), Reason: reason,
-	}))(t)
+	}}))(t)
 }
 
 // What is not UTF-8 is refused, else letters of names and passwords would be stored as
@@ -36,11 +43,11 @@ func TestPlanRefusesWhatIsNoText(t *testing.T) {
 		t.Errorf("a body in windows-1252 gave %d %s", got.status, got.body)
 	}
 	dev := r.as(t, odb.Developer)
-	_, err := dev.Plan(t.Context(), client.PlanRequest{Documents: []client.Document{{Name: "a", Text: "# nothing\n"}}})
+	_, err := dev.Call(t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: []projectapi.Document{{Name: "a", Text: "# nothing\n"}}}))
 	if p := problemOf(t, err, http.StatusUnprocessableEntity); len(p.Errors) != 1 || p.Errors[0].Message != "the documents contain no definitions" {
 		t.Errorf("an empty file gave %+v", p)
 	}
-	if _, err := dev.Plan(t.Context(), client.PlanRequest{Documents: []client.Document{{Name: "a", Text: "kind: caf\xe9"}}}); err == nil || !strings.Contains(err.Error(), "not valid UTF-8") {
+	if _, err := dev.Call(t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: []projectapi.Document{{Name: "a", Text: "kind: caf\xe9"}}})); err == nil || !strings.Contains(err.Error(), "not valid UTF-8") {
 		t.Errorf("the client sent a text in windows-1252: %v", err)
 	}
 }
@@ -52,24 +59,24 @@ func TestHistoryFilter(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	first := define(t, r.as(t, odb.Developer), "bank", "open the bank").Revision
-	at := must2(r.as(t, odb.Viewer).History(t.Context(), client.HistoryQuery{Limit: 1}))(t).Items[0].At
+	at := must2(r.as(t, odb.Viewer).Call(t.Context(), revisionapi.History, revisionapi.HistoryInput{Limit: 1}))(t).Items[0].At
 	second := define(t, r.as(t, odb.Admin), "post", "open the post office").Revision
 	third := define(t, r.as(t, odb.Admin), "mill", "").Revision
 	for name, tc := range map[string]struct {
-		query client.HistoryQuery
+		query revisionapi.HistoryInput
 		want  []int64
 	}{
-		"by whom":            {client.HistoryQuery{Actor: "developer"}, []int64{first}},
-		"by a reason's word": {client.HistoryQuery{Search: "OPEN THE"}, []int64{second, first}},
-		"by a name":          {client.HistoryQuery{Search: "outgoing/mi"}, []int64{third}},
-		"until a time":       {client.HistoryQuery{To: at, Actor: "admin"}, nil},
-		"from a time":        {client.HistoryQuery{From: at.Add(time.Microsecond)}, []int64{third, second}},
-		"with a kind":        {client.HistoryQuery{Kind: "channel", Actor: "admin"}, nil},
-		"one at a time":      {client.HistoryQuery{Actor: "admin", Limit: 1}, []int64{third}},
+		"by whom":            {revisionapi.HistoryInput{Actor: "developer"}, []int64{first}},
+		"by a reason's word": {revisionapi.HistoryInput{Q: "OPEN THE"}, []int64{second, first}},
+		"by a name":          {revisionapi.HistoryInput{Q: "outgoing/mi"}, []int64{third}},
+		"until a time":       {revisionapi.HistoryInput{To: at, Actor: "admin"}, nil},
+		"from a time":        {revisionapi.HistoryInput{From: at.Add(time.Microsecond)}, []int64{third, second}},
+		"with a kind":        {revisionapi.HistoryInput{Kind: "channel", Actor: "admin"}, nil},
+		"one at a time":      {revisionapi.HistoryInput{Actor: "admin", Limit: 1}, []int64{third}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			page := must2(r.as(t, odb.Viewer).History(t.Context(), tc.query))(t)
+			page := must2(r.as(t, odb.Viewer).Call(t.Context(), revisionapi.History, tc.query))(t)
 			var got []int64
 			for _, rev := range page.Items {
 				got = append(got, rev.Revision)
@@ -119,28 +126,28 @@ func TestOwnPassword(t *testing.T) {
 	hash := must2(access.HashPassword(firstSecret))(t)
 	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "ann", Role: odb.Viewer, Password: hash}))
 	ann := r.with(t, r.mint(t, "ann", odb.Viewer, time.Time{}))
-	err := ann.ChangePassword(t.Context(), client.ChangePassword{Current: "not her password", Password: secondSecret})
+	err := ann.Do(t.Context(), signinapi.ChangePasswordOp, wire.WithBody(signinapi.ChangePassword{Current: "not her password", Password: secondSecret}))
 	if p := problemOf(t, err, http.StatusUnprocessableEntity); len(p.Errors) != 1 || p.Errors[0].Pointer != "/current" {
 		t.Errorf("a wrong password: %+v", p)
 	}
 	// The present one is looked at before anything is done with the new one.
-	err = ann.ChangePassword(t.Context(), client.ChangePassword{Current: "not her password", Password: "short"})
+	err = ann.Do(t.Context(), signinapi.ChangePasswordOp, wire.WithBody(signinapi.ChangePassword{Current: "not her password", Password: "short"}))
 	if p := problemOf(t, err, http.StatusUnprocessableEntity); len(p.Errors) != 1 || p.Errors[0].Pointer != "/current" {
 		t.Errorf("a wrong password and a short one: %+v", p)
 	}
-	err = ann.ChangePassword(t.Context(), client.ChangePassword{Current: firstSecret, Password: "short"})
+	err = ann.Do(t.Context(), signinapi.ChangePasswordOp, wire.WithBody(signinapi.ChangePassword{Current: firstSecret, Password: "short"}))
 	if p := problemOf(t, err, http.StatusUnprocessableEntity); len(p.Errors) != 1 || p.Errors[0].Pointer != "/password" {
 		t.Errorf("a short password: %+v", p)
 	}
-	must(t, ann.ChangePassword(t.Context(), client.ChangePassword{Current: firstSecret, Password: secondSecret}))
-	if _, err := ann.SignIn(t.Context(), client.SignIn{Account: "ann", Password: firstSecret, Token: true}); err == nil {
+	must(t, ann.Do(t.Context(), signinapi.ChangePasswordOp, wire.WithBody(signinapi.ChangePassword{Current: firstSecret, Password: secondSecret})))
+	if _, err := ann.Call(t.Context(), signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Account: "ann", Password: firstSecret, Token: true})); err == nil {
 		t.Error("the old password still opens the account")
 	}
-	must2(ann.SignIn(t.Context(), client.SignIn{Account: "ann", Password: secondSecret, Token: true}))(t)
+	must2(ann.Call(t.Context(), signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Account: "ann", Password: secondSecret, Token: true})))(t)
 	// Whoever has no password cannot give himself the first: his token may be stolen.
-	err = r.as(t, odb.Developer).ChangePassword(t.Context(), client.ChangePassword{Current: "", Password: secondSecret})
+	err = r.as(t, odb.Developer).Do(t.Context(), signinapi.ChangePasswordOp, wire.WithBody(signinapi.ChangePassword{Current: "", Password: secondSecret}))
 	problemOf(t, err, http.StatusUnprocessableEntity)
-	err = r.with(t, r.local).ChangePassword(t.Context(), client.ChangePassword{Current: "", Password: secondSecret})
+	err = r.with(t, r.local).Do(t.Context(), signinapi.ChangePasswordOp, wire.WithBody(signinapi.ChangePassword{Current: "", Password: secondSecret}))
 	problemOf(t, err, http.StatusBadRequest)
 	if text := r.log.String(); strings.Contains(text, secondSecret) || strings.Contains(text, firstSecret) {
 		t.Error("the log shows a password")
@@ -162,10 +169,10 @@ func TestOwnPasswordIsGuessed(t *testing.T) {
 	must(t, r.store.CreateAccount(t.Context(), odb.Account{Name: "ann", Role: odb.Viewer, Password: must2(access.HashPassword(firstSecret))(t)}))
 	ann := r.with(t, r.mint(t, "ann", odb.Viewer, time.Time{}))
 	for range 10 {
-		problemOf(t, ann.ChangePassword(t.Context(), client.ChangePassword{Current: "not her password", Password: secondSecret}), http.StatusUnprocessableEntity)
+		problemOf(t, ann.Do(t.Context(), signinapi.ChangePasswordOp, wire.WithBody(signinapi.ChangePassword{Current: "not her password", Password: secondSecret})), http.StatusUnprocessableEntity)
 	}
 	for _, next := range []string{secondSecret, "short"} {
-		problemOf(t, ann.ChangePassword(t.Context(), client.ChangePassword{Current: firstSecret, Password: next}), http.StatusTooManyRequests)
+		problemOf(t, ann.Do(t.Context(), signinapi.ChangePasswordOp, wire.WithBody(signinapi.ChangePassword{Current: firstSecret, Password: next})), http.StatusTooManyRequests)
 	}
 }
 
@@ -209,7 +216,7 @@ func TestOwnPasswordEndsOtherSessions(t *testing.T) {
 func TestCertificatesAreListed(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	got := must2(r.as(t, odb.Viewer).Certificates(t.Context()))(t)
+	got := must2(r.as(t, odb.Viewer).Call(t.Context(), nodeapi.ListCertificates, wire.None{}))(t)
 	if got.Authority.SHA256 != "00ff" || len(got.Nodes) != 1 || got.Nodes[0].Control.Serial != "1f" {
 		t.Errorf("got %+v", got)
 	}
@@ -221,18 +228,18 @@ func TestRollbackWarnsOfLostSecrets(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
 	c := r.as(t, odb.Admin)
-	made := must2(c.CreateDefinition(t.Context(), "security", client.CreateDefinition{
+	made := must2(c.Call(t.Context(), definitionapi.CreateDefinitionOp, definitionapi.CreateDefinitionInput{Kind: "security", Body: definitionapi.CreateDefinition{
 		Name: "partner", Spec: []byte(`{"type":"apikey","key":"a very secret key"}`),
-	}))(t)
-	for rotation := (client.Rotation{}); !rotation.Finished; {
-		rotation = must2(c.RotateKeys(t.Context(), client.RotateKeys{Key: rotation.Key}))(t)
+	}}))(t)
+	for rotation := (keyapi.Rotation{}); !rotation.Finished; {
+		rotation = must2(c.Call(t.Context(), keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{Key: rotation.Key})))(t)
 	}
-	dry := must2(c.Rollback(t.Context(), client.RollbackRequest{Revision: made.Revision, DryRun: true}))(t)
+	dry := must2(c.Call(t.Context(), revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: made.Revision, DryRun: true})))(t)
 	if len(dry.Warnings) != 0 {
 		t.Errorf("with all keys there: %q", dry.Warnings)
 	}
-	must2(c.ForgetKeys(t.Context(), client.ForgetKeys{}))(t)
-	dry = must2(c.Rollback(t.Context(), client.RollbackRequest{Revision: made.Revision, DryRun: true}))(t)
+	must2(c.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{})))(t)
+	dry = must2(c.Call(t.Context(), revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: made.Revision, DryRun: true})))(t)
 	if len(dry.Warnings) != 1 || !strings.Contains(dry.Warnings[0], "security/partner") {
 		t.Errorf("warnings are %q", dry.Warnings)
 	}

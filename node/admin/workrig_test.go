@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
@@ -24,6 +23,9 @@ import (
 	"signalbox.internal/node/internal/traffic/outgoing/connectionadmin"
 	"signalbox.internal/node/internal/traffic/outgoing/deviceadmin"
 	"signalbox.internal/node/internal/traffic/topics/topicadmin"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 func workRoutes(cfg parts) []endpoint.Route {
@@ -31,7 +33,7 @@ func workRoutes(cfg parts) []endpoint.Route {
 	workflows := workflowadmin.Handlers{
 		Env:       cfg.Env,
 		Runner:    noWorkflows{},
-		RedactRun: func(*api.WorkflowRunDetail, content.Permission) {},
+		RedactRun: func(*workflowapi.WorkflowRunDetail, content.Permission) {},
 	}
 	return slices.Concat(
 		jobs.Routes(),
@@ -93,8 +95,8 @@ func jobHandlers(cfg parts) *jobadmin.Handlers {
 	}
 }
 
-func noConsumers(context.Context) api.Consumers {
-	return api.Consumers{Channels: []api.ChannelSummary{}, Coverage: api.Coverage{Missing: []string{}}}
+func noConsumers(context.Context) channelapi.Consumers {
+	return channelapi.Consumers{Channels: []channelapi.ChannelSummary{}, Coverage: api.Coverage{Missing: []string{}}}
 }
 
 func integrationHandlers(cfg parts, jobs *jobadmin.Handlers) integrationadmin.Handlers {
@@ -119,6 +121,6 @@ func integrationHandlers(cfg parts, jobs *jobadmin.Handlers) integrationadmin.Ha
 	}
 }
 
-func (b *box) NodesWithDetails(ctx context.Context, _ content.Permission) []client.Node {
+func (b *box) NodesWithDetails(ctx context.Context, _ content.Permission) []nodeapi.Node {
 	return b.Nodes(ctx)
 }

@@ -1,6 +1,8 @@
 package api
 
-import "time"
+import (
+	"time"
+)
 
 // GoneLog is all or part of a node's message log that was lost before it expired.
 type GoneLog struct {

@@ -51,7 +51,7 @@ type Problem struct {
 	Cause    string          `json:"cause,omitempty" jsonschema:"underlying cause of a service or deployment failure; returned only to developers"`
 	Stack    string          `json:"stack,omitempty" jsonschema:"stack trace of the failed service; returned only to developers"`
 
-	Enrollment *Enrollment `json:"enrollment,omitempty" jsonschema:"with enrollment_required, the second factor to set up; repeat the sign-in with its ticket and a code"`
+	Enrollment *base.Enrollment `json:"enrollment,omitempty" jsonschema:"with enrollment_required, the second factor to set up; repeat the sign-in with its ticket and a code"`
 
 	Grant string `json:"grant,omitempty" jsonschema:"after a renewal that failed temporarily, the grant for the next attempt, if it has changed"`
 

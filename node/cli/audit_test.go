@@ -12,8 +12,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -38,8 +41,8 @@ func TestAuditVerifyFindsTampering(t *testing.T) {
 	if resp.StatusCode != http.StatusUnauthorized {
 		t.Fatalf("a wrong password: %d", resp.StatusCode)
 	}
-	_, err = nodetest.NewClient(t, n.Control, n.CA, "sb_planted-secret-3").Me(t.Context())
-	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusUnauthorized {
+	_, err = nodetest.NewClient(t, n.Control, n.CA, "sb_planted-secret-3").Call(t.Context(), signinapi.GetMe, wire.None{})
+	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusUnauthorized {
 		t.Fatalf("a wrong token: %v", err)
 	}
 	verify := func(more ...string) (int, verified, string) {
@@ -121,7 +124,7 @@ type verified struct {
 
 func auditLog(t *testing.T, n *nodetest.Node) string {
 	t.Helper()
-	l, err := n.API.Audit(t.Context(), client.AuditQuery{Limit: 999})
+	l, err := n.API.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Limit: 999})
 	if err != nil {
 		t.Fatal(err)
 	}

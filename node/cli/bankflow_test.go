@@ -20,10 +20,10 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/platform/pgp/pgptest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // onceMailbox is the folder of a read-only SFTP server that removes each file after its download.
@@ -194,9 +194,9 @@ func TestBankFlowGuide(t *testing.T) {
 	// A file by an unknown key is loaded only after that key has been added.
 	june := b.send("june.csv", statementOf("june", 1500), "successor")
 	b.await("failed/*", june)
-	var failed []client.Message
+	var failed []messageapi.Message
 	testkit.Eventually(t, "the failure is listed", func() bool {
-		page, _ := b.node.API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
+		page, _ := b.node.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true})
 		failed = page.Items
 		return len(failed) > 0
 	})

@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/definitionapi"
 )
 
 // demoGuide runs the commands of a guide against a new demo node, and compares the output that
@@ -22,7 +23,7 @@ func demoGuide(t *testing.T, name string, replace ...string) {
 	}
 	dir := t.TempDir()
 	p := nodetest.Up(t, binary, filepath.Join(dir, "signalbox-data"), "--demo")
-	partner, err := p.API.Definition(t.Context(), "outgoing", "demo.partner")
+	partner, err := p.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: "demo.partner"})
 	if err != nil {
 		t.Fatal(err)
 	}

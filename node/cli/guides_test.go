@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/definitionapi"
 )
 
 // The guides that lead to a JWT-protected endpoint work as written and print the output that
@@ -40,7 +41,7 @@ func TestEndpointGuides(t *testing.T) {
 
 	dir := t.TempDir()
 	p := nodetest.Up(t, binary, filepath.Join(dir, "signalbox-data"), "--demo")
-	partner, err := p.API.Definition(t.Context(), "outgoing", "demo.partner")
+	partner, err := p.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: "demo.partner"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,8 +16,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // fullPipe returns the two ends of a pipe that takes nothing more.
@@ -70,8 +71,8 @@ func TestNobodyReadsTheLog(t *testing.T) {
 				t.Fatalf("it is not ready: %v", err)
 			}
 			api := nodetest.NewClient(t, up.Nodes[0].Control, up.CA, up.Token)
-			change := client.ApplyRequest{Documents: []client.Document{{Name: "x.yaml", Text: "kind: channel\nname: e\nspec: {method: POST, path: /e, service: signalbox.echo}\n"}}}
-			if _, err := api.Apply(t.Context(), change); err != nil {
+			change := projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "x.yaml", Text: "kind: channel\nname: e\nspec: {method: POST, path: /e, service: signalbox.echo}\n"}}}
+			if _, err := api.Call(t.Context(), projectapi.Apply, wire.WithBody(change)); err != nil {
 				t.Errorf("a change: %v", err)
 			}
 			if a := nodetest.Do(t, "POST", up.Nodes[0].Traffic+"/e", `{"a":1}`); a.Status != 200 {

@@ -13,8 +13,10 @@ import (
 	"testing/fstest"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // installNPM returns a copy of testdata/npm with its locked dependencies. The copy is in the user's
@@ -92,11 +94,11 @@ func TestPopularNPMPackages(t *testing.T) {
 	}
 
 	// The console tests the stored files, with no node_modules.
-	src, err := n.API.Source(t.Context(), "npm.validate", "")
+	src, err := n.API.Call(t.Context(), serviceapi.ShowSource, serviceapi.ShowSourceInput{Name: "npm.validate"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	report, err := n.API.Test(t.Context(), client.TestRequest{Package: client.Package{Name: src.Package, Files: src.Files}, TimeoutMS: 30000})
+	report, err := n.API.Call(t.Context(), serviceapi.TestPackage, wire.WithBody(serviceapi.TestRequest{Package: api.Package{Name: src.Package, Files: src.Files}, TimeoutMS: 30000}))
 	if err != nil || report.Passed != 1 {
 		t.Errorf("the stored package's tests: %+v, %v", report, err)
 	}

@@ -25,10 +25,13 @@ import (
 
 	"signalbox.internal/build/ownnet"
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // TestMain makes this test binary the program under test too: scripts run it as
@@ -309,7 +312,7 @@ func TestSetMeetsAnotherChange(t *testing.T) {
 	if code != 4 || stdout != "" || !strings.Contains(stderr, "nothing was changed") {
 		t.Errorf("exit code %d, stdout %q, stderr %q; want 4 and that nothing was changed", code, stdout, stderr)
 	}
-	d, err := n.API.Definition(t.Context(), "security", "partner")
+	d, err := n.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "security", Name: "partner"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -350,7 +353,7 @@ func TestDeployNamesTheNodeThatStaysBehind(t *testing.T) {
 			proxy.ServeHTTP(w, r)
 			return
 		}
-		nodes := client.List[client.Node]{Items: []client.Node{
+		nodes := api.List[nodeapi.Node]{Items: []nodeapi.Node{
 			{Name: "test", State: "up", Revision: 1000}, {Name: "late", State: "up", Revision: 1}, {Name: "dead", State: "down"},
 		}}
 		w.Header().Set("Content-Type", "application/json")
@@ -368,7 +371,7 @@ func TestDeployNamesTheNodeThatStaysBehind(t *testing.T) {
 		exit, stdout, stderr = run(t, "deploy", file, "--wait", "--timeout", "300ms", "-o", "json", "--url", addr, "--token", n.Token)
 		return !strings.Contains(stderr, "wait for the nodes:")
 	})
-	var got client.Deployed
+	var got serviceapi.Deployed
 	if err := json.Unmarshal([]byte(stdout), &got); err != nil {
 		t.Fatalf("stdout is %q: %v", stdout, err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/auditapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -85,7 +86,7 @@ func TestStorage(t *testing.T) {
 		}
 		return out
 	}
-	page, err := n.API.AuditChain(t.Context(), 19, 31)
+	page, err := n.API.Call(t.Context(), auditapi.AuditChain, auditapi.ChainInput{After: 19, Limit: 31})
 	if err != nil {
 		t.Fatal(err)
 	}

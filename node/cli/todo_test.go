@@ -9,11 +9,12 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
@@ -171,7 +172,7 @@ func TestTodoCommandsCompleteJobRuns(t *testing.T) {
 	runs, effects := map[string]string{}, map[string]int{}
 	for _, job := range []string{"missing", "done"} {
 		d.Apply("{kind: job, name: " + job + ", spec: {service: nightly, cron: '0 0 29 2 *'}}")
-		runs[job] = kittest.Must(d.API.RunJob(t.Context(), job, nil))(t).ID
+		runs[job] = kittest.Must(d.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody(job, jobapi.RunJob{})))(t).ID
 		effects[runs[job]] = 1
 	}
 	d.wantEffects(effects)
@@ -290,13 +291,13 @@ func TestTodoRolesAndJoinRequests(t *testing.T) {
 	})
 	d.Apply("{kind: monitoring, name: monitoring, spec: {messages: {read_role: operator}}}")
 	for role, wantRuns := range map[odb.Role]int{odb.Viewer: 0, odb.Support: 1} {
-		token := kittest.Must(d.API.CreateToken(t.Context(), client.CreateToken{Account: "admin", Role: role, NoExpiry: true}))(t)
+		token := kittest.Must(d.API.Call(t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "admin", Role: role, NoExpiry: true})))(t)
 		caller := nodetest.NewClient(t, d.Control, d.CA, token.Secret)
-		list := kittest.Must(client.Call(t.Context(), caller, todoapi.ListTodo, wire.None{}))(t)
+		list := kittest.Must(caller.Call(t.Context(), todoapi.ListTodo, wire.None{}))(t)
 		if len(list.Items) != 1 || len(list.Items[0].Runs) != wantRuns {
 			t.Errorf("%s got %+v, want only the approval, with %d runs", role, list.Items, wantRuns)
 		}
-		_, err := client.Call(t.Context(), caller, todoapi.ListTodoWithContent, wire.None{})
+		_, err := caller.Call(t.Context(), todoapi.ListTodoWithContent, wire.None{})
 		kittest.WantProblem(t, err, http.StatusForbidden, "")
 	}
 

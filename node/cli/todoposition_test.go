@@ -7,11 +7,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 const tableChannel = `{kind: channel, name: new rows, spec: {transport: sql, connection: erp, service: call, sql: {mode: position, table: orders, every: 20ms, start: newest}}}`
@@ -30,7 +31,7 @@ export const exec = service({ name: "erp.exec", handle: (ctx, sql: any) => ctx.c
 	exec("CREATE TABLE orders (id INTEGER PRIMARY KEY, path TEXT)")
 	exec("INSERT INTO orders (path) VALUES ('old'), ('old'), ('old')")
 	d.Apply(tableChannel)
-	d.awaitConsumer("new rows", func(c api.ChannelSummary) bool { return c.State == api.ChannelUp })
+	d.awaitConsumer("new rows", func(c channelapi.ChannelSummary) bool { return c.State == channelapi.ChannelUp })
 
 	// Nothing shows when the channel has seen the empty table, so it is refilled until the channel stops.
 	testkit.Eventually(t, "the channel asks", func() bool {
@@ -46,8 +47,8 @@ export const exec = service({ name: "erp.exec", handle: (ctx, sql: any) => ctx.c
 	kittest.Check(t, d.Stop())
 	d.Node = nodetest.Start(t, nodetest.Options{Dir: d.Dir})
 	d.await("position_reset resume new rows 1")
-	d.awaitConsumer("new rows", func(c api.ChannelSummary) bool {
-		return c.State == api.ChannelPaused && c.Cause.Is(base.CausePositionReset)
+	d.awaitConsumer("new rows", func(c channelapi.ChannelSummary) bool {
+		return c.State == channelapi.ChannelPaused && c.Cause.Is(base.CausePositionReset)
 	})
 	d.wantEffects(map[string]int{})
 
@@ -58,10 +59,10 @@ export const exec = service({ name: "erp.exec", handle: (ctx, sql: any) => ctx.c
 	d.wantEffects(map[string]int{"new": 4})
 }
 
-func (d *todoDesk) awaitConsumer(name string, holds func(api.ChannelSummary) bool) {
+func (d *todoDesk) awaitConsumer(name string, holds func(channelapi.ChannelSummary) bool) {
 	d.t.Helper()
 	testkit.Succeeds(d.t, func() error {
-		all, err := d.API.Consumers(d.t.Context())
+		all, err := d.API.Call(d.t.Context(), channelapi.ListConsumers, wire.None{})
 		for _, c := range all.Channels {
 			if c.Channel == name && holds(c) {
 				return nil

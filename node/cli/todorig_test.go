@@ -15,12 +15,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/node/wire/todoapi"
 )
 
@@ -147,7 +147,7 @@ func (d *todoDesk) await(want ...string) {
 	d.t.Helper()
 	slices.Sort(want)
 	testkit.Succeeds(d.t, func() error {
-		list, err := client.Call(d.t.Context(), d.API, todoapi.ListTodo, wire.None{})
+		list, err := d.API.Call(d.t.Context(), todoapi.ListTodo, wire.None{})
 		var got []string
 		for _, item := range list.Items {
 			got = append(got, fmt.Sprintf("%s %s %s %d", item.Kind, item.Action, item.Subject, item.Count))
@@ -166,12 +166,12 @@ func (d *todoDesk) awaitFindings(want ...string) {
 	aboutWork := []string{"unresolved", "unknown-outcome", "workflow-parked", "workflow-failed", "job-failed", "input-changed"}
 	slices.Sort(want)
 	testkit.Succeeds(d.t, func() error {
-		status, err := d.API.Status(d.t.Context())
+		status, err := d.API.Call(d.t.Context(), statusapi.GetStatus, wire.None{})
 		if err != nil {
 			return err
 		}
 		var got []string
-		for _, f := range slices.DeleteFunc(status.Health.Findings, func(f api.Finding) bool { return !slices.Contains(aboutWork, f.Rule) }) {
+		for _, f := range slices.DeleteFunc(status.Health.Findings, func(f healthapi.Finding) bool { return !slices.Contains(aboutWork, f.Rule) }) {
 			got = append(got, f.Rule+" "+f.Name)
 		}
 		slices.Sort(got)

@@ -21,8 +21,13 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // upLine is what up prints when all nodes are ready.
@@ -138,7 +143,7 @@ func (b *boxUp) allGone(t *testing.T) {
 }
 
 // nodes asks the command line for the nodes, by name.
-func (b *boxUp) nodes(t *testing.T) map[string]client.Node {
+func (b *boxUp) nodes(t *testing.T) map[string]nodeapi.Node {
 	t.Helper()
 	var out, errs bytes.Buffer
 	cmd := program(t, "nodes", "--dir", b.dir, "-o", "json")
@@ -146,11 +151,11 @@ func (b *boxUp) nodes(t *testing.T) map[string]client.Node {
 	if err := cmd.Run(); err != nil {
 		t.Fatalf("nodes: %v: %s\n%s", err, errs.String(), b.stderr)
 	}
-	var all []client.Node
+	var all []nodeapi.Node
 	if err := json.Unmarshal(out.Bytes(), &all); err != nil {
 		t.Fatal(err)
 	}
-	byName := map[string]client.Node{}
+	byName := map[string]nodeapi.Node{}
 	for _, n := range all {
 		byName[n.Name] = n
 	}
@@ -227,7 +232,7 @@ func TestUpNodesDemo(t *testing.T) {
 		t.Errorf("the second node does not know them: %d %s", a.Status, a.Body)
 	}
 	api := nodetest.NewClient(t, b.Nodes[1].Control, b.CA, b.Token)
-	h, err := api.History(t.Context(), client.HistoryQuery{})
+	h, err := api.Call(t.Context(), revisionapi.History, revisionapi.HistoryInput{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -264,11 +269,11 @@ func TestUpNodesSecondSignal(t *testing.T) {
 	t.Parallel()
 	linuxOnly(t)
 	b := startBox(t, filepath.Join(testkit.DataDir(t), "box"), 2)
-	api := nodetest.NewClient(t, b.Nodes[1].Control, b.CA, localToken(t, b.Nodes[1].Dir))
-	if _, err := api.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage("slow", map[string][]byte{"a.ts": []byte(slowService)})}}); err != nil {
+	admin := nodetest.NewClient(t, b.Nodes[1].Control, b.CA, localToken(t, b.Nodes[1].Dir))
+	if _, err := admin.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage("slow", map[string][]byte{"a.ts": []byte(slowService)})}})); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := api.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "a.yaml", Text: "kind: channel\nname: slow\nspec: {path: /slow, service: slow}\n"}}}); err != nil {
+	if _, err := admin.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "a.yaml", Text: "kind: channel\nname: slow\nspec: {path: /slow, service: slow}\n"}}})); err != nil {
 		t.Fatal(err)
 	}
 	cut := make(chan error, 1)
@@ -321,7 +326,7 @@ func TestUpNodesRemoved(t *testing.T) {
 	t.Parallel()
 	b := startBox(t, filepath.Join(testkit.DataDir(t), "box"), 3)
 	api := nodetest.NewClient(t, b.Nodes[0].Control, b.CA, b.Token)
-	if err := api.RemoveNode(t.Context(), "node-2"); err != nil {
+	if err := api.Do(t.Context(), nodeapi.RemoveNode, wire.Name{Name: "node-2"}); err != nil {
 		t.Fatal(err)
 	}
 	nodetest.Eventually(t, func() error {

@@ -12,8 +12,12 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/odb"
 )
 
@@ -77,12 +81,12 @@ spec: {local_first: false, check_timeout: %s}
 func takeOrders(t *testing.T, f *nodetest.Fleet, more string) *far {
 	t.Helper()
 	there := newFar(t)
-	pkg := client.NewPackage("orders", map[string][]byte{"main.ts": []byte(ordersCode)})
-	if _, err := f.Boxes[0].API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage("orders", map[string][]byte{"main.ts": []byte(ordersCode)})
+	if _, err := f.Boxes[0].API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		t.Fatal(err)
 	}
 	text := fmt.Sprintf(ordersAt, there.url) + more
-	if _, err := f.Boxes[0].API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "orders.yaml", Text: text}}}); err != nil {
+	if _, err := f.Boxes[0].API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "orders.yaml", Text: text}}})); err != nil {
 		t.Fatal(err)
 	}
 	level(f, "the definitions")
@@ -151,7 +155,7 @@ func TestNodesGoUnderLoad(t *testing.T) {
 // rotate gives a node something else to do, and returns when it does that.
 func rotate(t *testing.T, by, b *nodetest.Box, to odb.Rotation) {
 	t.Helper()
-	if _, err := by.API.SetRotation(t.Context(), b.Name, to); err != nil {
+	if _, err := by.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody(b.Name, nodeapi.SetRotation{Rotation: to})); err != nil {
 		t.Fatal(err)
 	}
 	reach(t, b.Name+" is "+string(to), func() bool {

@@ -8,6 +8,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster/clock"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // Three boxes were in a drawer for two months, longer than certificates last. Two of them
@@ -31,12 +33,12 @@ func TestWakeUpIn1970(t *testing.T) {
 	level(f, "two months without power")
 	f.Change(f.Boxes[0])
 	level(f, "a change by a box that woke up in 1970")
-	s, err := f.Boxes[0].API.Status(t.Context())
+	s, err := f.Boxes[0].API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 	if err != nil || s.LastChange == nil || s.LastChange.At.Sub(today).Abs() > time.Hour {
 		t.Errorf("the change was made at %+v, want about %s: %v", s.LastChange, today, err)
 	}
 	testkit.Eventually(t, "a word about both clocks", func() bool {
-		all, err := f.Boxes[2].API.Problems(t.Context())
+		all, err := f.Boxes[2].API.List(t.Context(), statusapi.ListProblems, wire.None{})
 		told := 0
 		for _, p := range all {
 			if p.Kind == "clock" && strings.Contains(p.Reason, "it shows 1970-01-01 00:0") && strings.Contains(p.Reason, "the other nodes") {

@@ -13,8 +13,10 @@ import (
 	"github.com/ncruces/go-sqlite3" //nolint:depguard // the test alters the file of a stopped replica
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -35,9 +37,9 @@ func TestReplicasAreComparedAfterAnUpgrade(t *testing.T) {
 			upgrade(nodeA)
 			c.awaitCheck(odb.FindingWarning, "not supported by node "+c.fleet.Boxes[nodeB].Name)
 			upgrade(nodeB)
-			var compared *client.ODBComparison
+			var compared *placementapi.ODBComparison
 			testkit.Eventually(t, "a comparison of all members", func() bool {
-				g, err := c.api(nodeB).ODBGroup(t.Context())
+				g, err := c.api(nodeB).Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 				compared = g.Comparison
 				return err == nil && compared != nil && len(compared.Missing) == 0
 			})
@@ -54,7 +56,7 @@ func TestReplicasAreComparedAfterAnUpgrade(t *testing.T) {
 func (c *witnessCluster) awaitCheck(level, text string) {
 	c.t.Helper()
 	nodetest.Eventually(c.t, func() error {
-		report, err := c.api(nodeA).CheckODB(c.t.Context())
+		report, err := c.api(nodeA).Call(c.t.Context(), placementapi.CheckODB, wire.None{})
 		if err != nil || !slices.ContainsFunc(report.Findings, func(f odb.Finding) bool {
 			return f.Check == "comparison" && f.Level == level && strings.Contains(f.Message, text)
 		}) {
@@ -79,9 +81,9 @@ func (c *witnessCluster) repairWitness() {
 	}
 	c.set(theWitness, memberRunning)
 	c.awaitCheck(odb.FindingFault, "the replica on third differs from the majority in odb_lockout")
-	status, err := c.api(nodeA).Status(t.Context())
+	status, err := c.api(nodeA).Call(t.Context(), statusapi.GetStatus, wire.None{})
 	if err == nil {
-		_, err = c.api(nodeA).RepairODB(t.Context(), client.RepairODB{Node: "third", Cluster: status.Cluster})
+		_, err = c.api(nodeA).Call(t.Context(), placementapi.RepairODBOp, wire.WithBody(placementapi.RepairODB{Node: "third", Cluster: status.Cluster}))
 	}
 	if err != nil {
 		t.Fatal(err)

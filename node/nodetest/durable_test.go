@@ -7,8 +7,9 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // beforeTopics is the last release without durable messages.
@@ -38,7 +39,7 @@ func upgradeToDurable(t *testing.T, older, dsn string) {
 		}
 	})
 	apply := func(b *nodetest.Box, name, more string) error {
-		_, err := b.API.Apply(t.Context(), client.ApplyRequest{Documents: channelFile(name, more)})
+		_, err := b.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: channelFile(name, more)}))
 		return err
 	}
 	restarts := 0

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -73,11 +73,11 @@ func (e electionTransport) RoundTrip(req *http.Request) (*http.Response, error) 
 }
 
 // peekProblem returns the problem of a response, whose body remains readable.
-func peekProblem(res *http.Response) (*client.Problem, error) {
+func peekProblem(res *http.Response) (*api.Problem, error) {
 	body, err := io.ReadAll(res.Body)
 	err = errors.Join(err, res.Body.Close())
 	res.Body = io.NopCloser(bytes.NewReader(body))
-	p := &client.Problem{}
+	p := &api.Problem{}
 	_ = json.Unmarshal(body, p) // any other body has no code
 	p.RetryAfter, _ = time.ParseDuration(res.Header.Get("Retry-After") + "s")
 	return p, err
@@ -95,6 +95,6 @@ func rewind(req *http.Request) (again *http.Request, err error) {
 // isODBOutage reports whether the admin API asks for a retry because the ODB is unavailable. A full disk and
 // an unavailable identity provider have the same code, but no Retry-After.
 func isODBOutage(err error) bool {
-	p, ok := errors.AsType[*client.Problem](err)
-	return ok && p.Code == client.CodeUnavailable && p.RetryAfter > 0 && p.Service == ""
+	p, ok := errors.AsType[*api.Problem](err)
+	return ok && p.Code == api.CodeUnavailable && p.RetryAfter > 0 && p.Service == ""
 }

@@ -8,16 +8,22 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // beforeFeatures is the last release whose members announce no features.
 const beforeFeatures = "ed36227"
 
-func channelFile(name, more string) []client.Document {
+func channelFile(name, more string) []projectapi.Document {
 	text := fmt.Sprintf("{kind: channel, name: %[1]s, spec: {method: POST, path: /%[1]s, service: signalbox.echo, %[2]s}}", name, more)
-	return []client.Document{{Name: "channel.yaml", Text: text}}
+	return []projectapi.Document{{Name: "channel.yaml", Text: text}}
 }
 
 // Two nodes and a witness of an earlier release are upgraded one at a time.
@@ -28,7 +34,7 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, beforeFeatures), Older: true, Nodes: 2, ODB: "replicated"})
 	first, second := f.Boxes[0], f.Boxes[1]
 	witnessFlags := []string{"witness", "--dir", t.TempDir(), "--name", "third", "--listen", testkit.Address(t)}
-	witness, err := f.Run(0, append(witnessFlags, f.Token(client.CreateJoinToken{Witness: true}))...)
+	witness, err := f.Run(0, append(witnessFlags, f.Token(joinapi.CreateJoinToken{Witness: true}))...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,7 +45,7 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 		}
 	})
 	apply := func(name, more string) error {
-		_, err := first.API.Apply(ctx, client.ApplyRequest{Documents: channelFile(name, more)})
+		_, err := first.API.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: channelFile(name, more)}))
 		return err
 	}
 	serves := func(path string, status int) {
@@ -52,13 +58,13 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 			return err
 		})
 	}
-	helpDesk := client.CreateAccount{Name: "help-desk", Role: "support"}
+	helpDesk := accessapi.CreateAccount{Name: "help-desk", Role: "support"}
 	// Only the plan is repeated: it changes nothing if the cluster's view is not current yet.
 	rejectedBy := func(members string) {
 		t.Helper()
 		want := "channel/new uses channel field body=jsonl, which is not supported by " + members + ";"
 		nodetest.Eventually(t, func() error {
-			if _, err := first.API.Plan(ctx, client.PlanRequest{Documents: channelFile("new", "body: jsonl")}); err == nil || !strings.Contains(err.Error(), want) {
+			if _, err := first.API.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: channelFile("new", "body: jsonl")})); err == nil || !strings.Contains(err.Error(), want) {
 				return fmt.Errorf("the plan returned %w, want %q", err, want)
 			}
 			return nil
@@ -67,7 +73,7 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 			t.Fatalf("apply returned %v, want %q", err, want)
 		}
 		want = "uses the role support, which is not supported by " + members + ";"
-		if _, err := first.API.CreateAccount(ctx, helpDesk); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := first.API.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(helpDesk)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Fatalf("creating an account returned %v, want %q", err, want)
 		}
 	}
@@ -81,7 +87,7 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 		b.Start()
 	}
 	nodetest.Eventually(t, func() error {
-		if status, err := first.API.Status(ctx); err != nil || status.ODBGroup == nil || status.ODBGroup.Spare == 0 {
+		if status, err := first.API.Call(ctx, statusapi.GetStatus, wire.None{}); err != nil || status.ODBGroup == nil || status.ODBGroup.Spare == 0 {
 			return fmt.Errorf("the witness does not vote yet: %s", witness.Stderr())
 		}
 		return apply("old", "status: 201")
@@ -91,8 +97,8 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 	f.Upgrade(builder.Binary(t))
 	restart(first)
 	rejectedBy("node box2, witness third")
-	code := client.NewPackage("py", map[string][]byte{"a.py": []byte("import signalbox\nsignalbox.service('a')(lambda ctx: 1)")})
-	_, err = first.API.Deploy(ctx, client.DeployRequest{Packages: []client.Package{code}})
+	code := api.NewPackage("py", map[string][]byte{"a.py": []byte("import signalbox\nsignalbox.service('a')(lambda ctx: 1)")})
+	_, err = first.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{code}}))
 	if want := "engine=python, which is not supported by node box2, witness third"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("deploying Python returned %v, want %q", err, want)
 	}
@@ -109,7 +115,7 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 		t.Fatal(err)
 	}
 	nodetest.Eventually(t, func() error { return apply("new", "body: jsonl") })
-	if _, err := first.API.CreateAccount(ctx, helpDesk); err != nil {
+	if _, err := first.API.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(helpDesk)); err != nil {
 		t.Errorf("creating a support account after the upgrade: %v", err)
 	}
 	sameDefinitions(t, first, second)
@@ -118,7 +124,7 @@ func TestNewFeaturesWaitForEveryMember(t *testing.T) {
 // keepAddresses makes a node restart on its current ports, where the other replicas expect it.
 func keepAddresses(t *testing.T, b *nodetest.Box) {
 	t.Helper()
-	nodes, err := b.API.Nodes(t.Context())
+	nodes, err := b.API.List(t.Context(), statusapi.ListNodes, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -150,11 +156,11 @@ func TestNewFeaturesNeedNoRunningMembers(t *testing.T) {
 	t.Parallel()
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 2})
 	f.Boxes[1].Kill()
-	if _, err := f.Boxes[0].API.Apply(t.Context(), client.ApplyRequest{Documents: channelFile("a", "body: jsonl")}); err != nil {
+	if _, err := f.Boxes[0].API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: channelFile("a", "body: jsonl")})); err != nil {
 		t.Fatal(err)
 	}
-	f.Join(f.Token(client.CreateJoinToken{}), f.Add())
-	_, err := f.Boxes[0].API.Apply(t.Context(), client.ApplyRequest{Documents: channelFile("b", "body: jsonl")})
+	f.Join(f.Token(joinapi.CreateJoinToken{}), f.Add())
+	_, err := f.Boxes[0].API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: channelFile("b", "body: jsonl")}))
 	if want := "node box3 has joined and has not started yet"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("apply returned %v, want %q", err, want)
 	}

@@ -15,11 +15,15 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // FleetConfig says what a fleet is made of.
@@ -86,7 +90,7 @@ func NewFleet(t testing.TB, cfg FleetConfig) *Fleet {
 	first := f.Boxes[0]
 	f.found(first)
 	first.Start()
-	f.Join(f.Token(client.CreateJoinToken{Uses: max(1, cfg.Nodes-1)}), f.Boxes[1:]...)
+	f.Join(f.Token(joinapi.CreateJoinToken{Uses: max(1, cfg.Nodes-1)}), f.Boxes[1:]...)
 	f.Start(f.Boxes[1:]...)
 	return f
 }
@@ -145,9 +149,9 @@ func (f *Fleet) make(b *Box, command string, args ...string) {
 func (f *Fleet) Upgrade(binary string) { f.cfg.Binary, f.cfg.Older = binary, false }
 
 // Token makes a join token by the first node.
-func (f *Fleet) Token(in client.CreateJoinToken) string {
+func (f *Fleet) Token(in joinapi.CreateJoinToken) string {
 	f.T.Helper()
-	p, err := f.Boxes[0].API.CreateJoinToken(f.T.Context(), in)
+	p, err := f.Boxes[0].API.Call(f.T.Context(), joinapi.CreateJoinTokenOp, wire.WithBody(in))
 	if err != nil {
 		f.T.Fatalf("make a join token: %v", err)
 	}
@@ -292,8 +296,8 @@ func (f *Fleet) Change(by *Box) {
 	f.T.Helper()
 	ctx, cancel := context.WithTimeout(f.T.Context(), 30*time.Second)
 	defer cancel()
-	pkg := client.NewPackage("hello", map[string][]byte{"main.ts": []byte(helloCode(f.Code.Add(1)))})
-	if _, err := by.API.Deploy(ctx, client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage("hello", map[string][]byte{"main.ts": []byte(helloCode(f.Code.Add(1)))})
+	if _, err := by.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		f.T.Fatalf("deploy by %s: %v", by.Name, err)
 	}
 	path := "hello"
@@ -302,7 +306,7 @@ func (f *Fleet) Change(by *Box) {
 	}
 	f.paths++
 	yaml := fmt.Sprintf("kind: channel\nname: %[1]s\nspec: {method: POST, path: /%[1]s, service: hello.say}\n", path)
-	if _, err := by.API.Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "hello.yaml", Text: yaml}}}); err != nil {
+	if _, err := by.API.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "hello.yaml", Text: yaml}}})); err != nil {
 		f.T.Fatalf("apply by %s: %v", by.Name, err)
 	}
 }

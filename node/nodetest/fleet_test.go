@@ -10,8 +10,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -194,7 +197,7 @@ func TestFleetOnLoopback(t *testing.T) {
 			n := nodeNamed(t, d.Boxes[0], b.Name)
 			return n.State == "down"
 		})
-		r, err := d.Boxes[0].API.RotateGossipKeys(t.Context())
+		r, err := d.Boxes[0].API.Call(t.Context(), keyapi.RotateGossipKeys, wire.None{})
 		if err != nil || !r.Complete {
 			t.Fatalf("rotated: %+v, %v", r, err)
 		}
@@ -205,7 +208,7 @@ func TestFleetOnLoopback(t *testing.T) {
 		b.Kill()
 		reach(t, "the node is down", func() bool { return nodeNamed(t, d.Boxes[0], b.Name).State == "down" })
 		for range 2 {
-			r, err := d.Boxes[0].API.RotateGossipKeys(t.Context())
+			r, err := d.Boxes[0].API.Call(t.Context(), keyapi.RotateGossipKeys, wire.None{})
 			if err != nil || !r.Complete {
 				t.Fatalf("rotated: %+v, %v", r, err)
 			}
@@ -216,9 +219,9 @@ func TestFleetOnLoopback(t *testing.T) {
 	d.step("secrets sealed anew with one node off", func(t *testing.T) { sealAnew(t, d) })
 	d.step("a node removed while it runs", func(t *testing.T) {
 		b := d.Add()
-		d.Join(d.Token(client.CreateJoinToken{}), b)
+		d.Join(d.Token(joinapi.CreateJoinToken{}), b)
 		b.Start()
-		if err := d.Boxes[0].API.RemoveNode(t.Context(), b.Name); err != nil {
+		if err := d.Boxes[0].API.Do(t.Context(), nodeapi.RemoveNode, wire.Name{Name: b.Name}); err != nil {
 			t.Fatal(err)
 		}
 		endsWith(t, b.Process, "removed from the cluster")
@@ -226,12 +229,12 @@ func TestFleetOnLoopback(t *testing.T) {
 	})
 	d.step("a node removed while it was down", func(t *testing.T) {
 		b := d.Add()
-		d.Join(d.Token(client.CreateJoinToken{}), b)
+		d.Join(d.Token(joinapi.CreateJoinToken{}), b)
 		b.Start()
 		if err := b.Stop(); err != nil {
 			t.Error(err)
 		}
-		if err := d.Boxes[0].API.RemoveNode(t.Context(), b.Name); err != nil {
+		if err := d.Boxes[0].API.Do(t.Context(), nodeapi.RemoveNode, wire.Name{Name: b.Name}); err != nil {
 			t.Fatal(err)
 		}
 		b.Launch()

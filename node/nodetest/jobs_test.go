@@ -15,8 +15,13 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -79,8 +84,8 @@ func newPlant(t *testing.T, server *testservers.Server, scheme string) *plant {
 		}
 		t.Cleanup(func() { _ = p.store.Close() })
 	}
-	pkg := client.NewPackage("log", map[string][]byte{"main.ts": []byte(noteCode)})
-	if _, err := p.Boxes[0].API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage("log", map[string][]byte{"main.ts": []byte(noteCode)})
+	if _, err := p.Boxes[0].API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		t.Fatal(err)
 	}
 	reach(t, "the leader to know that it is not alone, so that others do not wait a minute for it", func() bool {
@@ -107,7 +112,7 @@ func jobsYAML(enabled bool) string {
 
 func (p *plant) apply(yaml string) {
 	p.t.Helper()
-	if _, err := p.Boxes[0].API.Apply(p.t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "jobs.yaml", Text: yaml}}}); err != nil {
+	if _, err := p.Boxes[0].API.Call(p.t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "jobs.yaml", Text: yaml}}})); err != nil {
 		p.t.Fatal(err)
 	}
 }
@@ -135,7 +140,7 @@ func (p *plant) leaderByNodes(than *nodetest.Box) string {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(p.t.Context(), time.Second)
-		s, err := b.API.Schedule(ctx)
+		s, err := b.API.Call(ctx, jobapi.GetSchedule, wire.None{})
 		cancel()
 		if err == nil && s.Leader != "" {
 			return s.Leader
@@ -149,7 +154,7 @@ func (p *plant) bearsLoss() bool {
 	if p.store != nil {
 		return true
 	}
-	g, err := p.Boxes[0].API.ODBGroup(p.t.Context())
+	g, err := p.Boxes[0].API.Call(p.t.Context(), placementapi.ShowODBGroup, wire.None{})
 	return err == nil && g.Spare > 0
 }
 
@@ -230,12 +235,12 @@ func (p *plant) rest() {
 	p.net.Heal()
 	p.over = time.Now() // from here on one more firing of each job may come, or none
 	reach(p.t, "all firings that are due are in the ledger", func() bool {
-		s, err := p.Boxes[0].API.Schedule(p.t.Context())
+		s, err := p.Boxes[0].API.Call(p.t.Context(), jobapi.GetSchedule, wire.None{})
 		return err == nil && !s.Until.Before(p.over)
 	})
 	p.apply(jobsYAML(false))
 	var unsettled []odb.Run
-	var schedule client.Schedule
+	var schedule jobapi.Schedule
 	defer func() {
 		if p.t.Failed() {
 			p.t.Logf("%d open: %+v\nschedule %+v", len(unsettled), unsettled, schedule)
@@ -248,7 +253,7 @@ func (p *plant) rest() {
 			return false
 		}
 		newest := slices.MaxFunc(last, func(a, b odb.Run) int { return a.Planned.Compare(b.Planned) }).Planned
-		schedule, err = p.Boxes[0].API.Schedule(p.t.Context())
+		schedule, err = p.Boxes[0].API.Call(p.t.Context(), jobapi.GetSchedule, wire.None{})
 		aware := !schedule.Until.Before(newest.Add(jobInterval)) // the leader is, of the jobs being disabled
 		return err == nil && aware && schedule.Waiting+schedule.Running == 0
 	})

@@ -8,14 +8,15 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/joining"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
 )
 
 // JoinToken makes a token for boxes that join the node's cluster.
-func (n *Node) JoinToken(in client.CreateJoinToken) client.NewJoinToken {
+func (n *Node) JoinToken(in joinapi.CreateJoinToken) joinapi.NewJoinToken {
 	n.T.Helper()
-	p, err := n.API.CreateJoinToken(n.T.Context(), in)
+	p, err := n.API.Call(n.T.Context(), joinapi.CreateJoinTokenOp, wire.WithBody(in))
 	if err != nil {
 		n.T.Fatalf("make a join token: %v", err)
 	}

@@ -7,7 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb"
 )
 
@@ -16,7 +17,7 @@ import (
 func (p *plant) check() {
 	p.t.Helper()
 	begun := p.terms()
-	jobs, err := p.Boxes[0].API.AllDefinitions(p.t.Context(), "job", client.Query{})
+	jobs, err := p.Boxes[0].API.AllDefinitions(p.t.Context(), definitionapi.ListDefinitionsInput{Kind: "job"})
 	if err != nil || len(jobs) != jobsOfPlant {
 		p.t.Fatalf("%d jobs, %v", len(jobs), err)
 	}
@@ -56,7 +57,7 @@ func (p *plant) check() {
 func (p *plant) runs(job odb.Definition) (all []odb.Run) {
 	p.t.Helper()
 	if p.store == nil {
-		all, err := p.askRuns(client.RunQuery{Job: job.Name, Limit: 1000})
+		all, err := p.askRuns(jobapi.ListRunsInput{Job: job.Name, Limit: 1000})
 		if err != nil {
 			p.t.Fatal(err)
 		}
@@ -91,17 +92,17 @@ func (p *plant) newest() (last, open []odb.Run, err error) {
 	for i, s := range states {
 		words[i] = string(s)
 	}
-	last, err = p.askRuns(client.RunQuery{Own: new(bool), Limit: jobsOfPlant, From: p.over.Add(-2 * jobInterval)})
+	last, err = p.askRuns(jobapi.ListRunsInput{Own: new(bool), Limit: jobsOfPlant, From: p.over.Add(-2 * jobInterval)})
 	if err == nil {
-		open, err = p.askRuns(client.RunQuery{States: words})
+		open, err = p.askRuns(jobapi.ListRunsInput{State: words})
 	}
 	return last, open, err
 }
 
 // askRuns has a node read the ledger, page by page, the newest first.
-func (p *plant) askRuns(q client.RunQuery) (all []odb.Run, err error) {
+func (p *plant) askRuns(q jobapi.ListRunsInput) (all []odb.Run, err error) {
 	for {
-		page, err := p.Boxes[0].API.Runs(p.t.Context(), q)
+		page, err := p.Boxes[0].API.Call(p.t.Context(), jobapi.ListRuns, q)
 		if err != nil {
 			return nil, err
 		}

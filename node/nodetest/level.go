@@ -10,7 +10,10 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // healWithin is how long a cluster may take to be equal again.
@@ -64,8 +67,8 @@ func lastLines(text string, n int) string {
 
 // sight is what a box says of the cluster.
 type sight struct {
-	topology client.Topology
-	status   client.Status
+	topology nodeapi.Topology
+	status   statusapi.Status
 	packages map[string]string // hash by service
 	body     string
 }
@@ -109,7 +112,7 @@ func (f *Fleet) level() error {
 	return nil
 }
 
-func ids(t client.Topology) string {
+func ids(t nodeapi.Topology) string {
 	var out []string
 	for _, n := range t.Nodes {
 		out = append(out, n.Name+"="+n.ID)
@@ -122,13 +125,13 @@ func ids(t client.Topology) string {
 func (b *Box) look() (s sight, err error) {
 	ctx, cancel := context.WithTimeout(b.fleet.T.Context(), 5*time.Second)
 	defer cancel()
-	if s.status, err = b.API.Status(ctx); err != nil {
+	if s.status, err = b.API.Call(ctx, statusapi.GetStatus, wire.None{}); err != nil {
 		return s, err
 	}
-	if s.topology, err = b.API.Topology(ctx); err != nil {
+	if s.topology, err = b.API.Call(ctx, nodeapi.GetTopology, wire.None{}); err != nil {
 		return s, err
 	}
-	services, err := b.API.Services(ctx)
+	services, err := b.API.List(ctx, serviceapi.ListServices, wire.None{})
 	if err != nil {
 		return s, err
 	}
@@ -154,7 +157,7 @@ func (f *Fleet) checkSight(s *sight) error {
 	if s.status.ODB.State != "up" {
 		return fmt.Errorf("its ODB is %+v", s.status.ODB)
 	}
-	seen := map[string]client.Node{}
+	seen := map[string]nodeapi.Node{}
 	for _, n := range s.topology.Nodes {
 		seen[n.Name] = n
 	}

@@ -24,10 +24,14 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // startTimeout is how long a node may take to be ready on a busy machine.
@@ -177,7 +181,7 @@ func newClient(t testing.TB, url, caFile, token string, via *http.Client) *clien
 // Apply applies YAML definitions.
 func (n *Node) Apply(yaml string) {
 	n.T.Helper()
-	_, err := n.API.Apply(n.T.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "test.yaml", Text: yaml}}})
+	_, err := n.API.Call(n.T.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "test.yaml", Text: yaml}}}))
 	if err != nil {
 		n.T.Fatalf("apply: %v\n%s", err, yaml)
 	}
@@ -186,8 +190,8 @@ func (n *Node) Apply(yaml string) {
 // Deploy deploys one package of one TypeScript file.
 func (n *Node) Deploy(name, code string) {
 	n.T.Helper()
-	pkg := client.NewPackage(name, map[string][]byte{"main.ts": []byte(code)})
-	if _, err := n.API.Deploy(n.T.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage(name, map[string][]byte{"main.ts": []byte(code)})
+	if _, err := n.API.Call(n.T.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		n.T.Fatalf("deploy %s: %v", name, err)
 	}
 }

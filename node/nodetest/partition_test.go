@@ -11,8 +11,12 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // apart is three nodes, or five in the chaos tier, each in a network namespace of its own, whose
@@ -39,9 +43,9 @@ func parted() time.Duration {
 }
 
 // topology is the picture that a box draws.
-func topology(t *testing.T, b *nodetest.Box) client.Topology {
+func topology(t *testing.T, b *nodetest.Box) nodeapi.Topology {
 	t.Helper()
-	p, err := b.API.Topology(t.Context())
+	p, err := b.API.Call(t.Context(), nodeapi.GetTopology, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +94,7 @@ func TestPartitions(t *testing.T) {
 			t.Logf("both sides know after %v", time.Since(begun).Round(10*time.Millisecond))
 			reach(t, "the picture shows the cut", func() bool { p := topology(t, with); return p.Split && slices.Contains(p.Missing, without.Name) })
 			reach(t, "the ODB is away", func() bool {
-				s, err := without.API.Status(t.Context())
+				s, err := without.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 				return err == nil && s.ODB.State == "down"
 			})
 			d.Change(with)
@@ -115,7 +119,7 @@ func TestPartitions(t *testing.T) {
 		}
 		reach(t, "one sees no other", func() bool {
 			p := topology(t, d.Boxes[1])
-			heard := slices.ContainsFunc(p.Nodes, func(n client.Node) bool { return slices.Contains(n.SeenBy, d.Boxes[1].Name) })
+			heard := slices.ContainsFunc(p.Nodes, func(n nodeapi.Node) bool { return slices.Contains(n.SeenBy, d.Boxes[1].Name) })
 			return !heard && missing(p) == len(d.Boxes)-1 && p.Split && len(p.Missing) == len(d.Boxes)-1
 		})
 		d.Change(d.Boxes[1])
@@ -144,10 +148,10 @@ func TestBadLinks(t *testing.T) {
 	d, net := apart(t)
 	d.step("one way between two is cut", func(t *testing.T) {
 		net.CutOneWay(0, 1)
-		linkIs(t, d.Boxes[0], d.Boxes[1], "silent", func(l client.Link) bool { return l.Silent && l.Loss > 0 })
+		linkIs(t, d.Boxes[0], d.Boxes[1], "silent", func(l nodeapi.Link) bool { return l.Silent && l.Loss > 0 })
 		reach(t, "a third node sees the whole cluster", func() bool { p := topology(t, d.Boxes[2]); return missing(p) == 0 && !p.Split })
-		pkg := client.NewPackage("other", map[string][]byte{"main.ts": []byte(otherCode)})
-		_, err := d.Boxes[1].API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}})
+		pkg := api.NewPackage("other", map[string][]byte{"main.ts": []byte(otherCode)})
+		_, err := d.Boxes[1].API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}}))
 		if err == nil || !strings.Contains(err.Error(), "node box1 cannot run it: it is reported as up but does not respond") {
 			t.Errorf("deployed by a node that does not reach another: %v", err)
 		}
@@ -181,13 +185,13 @@ func TestBadLinks(t *testing.T) {
 			d.Change(d.Boxes[d.rng.IntN(len(d.Boxes))])
 			wait(t, 2*time.Second)
 		}
-		linkIs(t, d.Boxes[0], d.Boxes[1], "lossy", func(l client.Link) bool { return l.Loss > 0.05 && l.Loss < 0.9 })
+		linkIs(t, d.Boxes[0], d.Boxes[1], "lossy", func(l nodeapi.Link) bool { return l.Loss > 0.05 && l.Loss < 0.9 })
 		net.Heal()
 	})
 	d.step("no UDP", func(t *testing.T) {
 		net.BlockUDP()
 		for _, b := range d.others(d.Boxes[0]) {
-			linkIs(t, d.Boxes[0], b, "by TCP only", func(l client.Link) bool { return l.TCPOnly && !l.Silent })
+			linkIs(t, d.Boxes[0], b, "by TCP only", func(l nodeapi.Link) bool { return l.TCPOnly && !l.Silent })
 		}
 		d.Change(d.Boxes[2])
 		level(d.Fleet, "a change without UDP")
@@ -197,7 +201,7 @@ func TestBadLinks(t *testing.T) {
 		killed.Start()
 		level(d.Fleet, "a start without UDP")
 		net.Heal()
-		linkIs(t, d.Boxes[0], d.Boxes[1], "by UDP again", func(l client.Link) bool { return !l.TCPOnly })
+		linkIs(t, d.Boxes[0], d.Boxes[1], "by UDP again", func(l nodeapi.Link) bool { return !l.TCPOnly })
 	})
 	d.end()
 }
@@ -207,9 +211,9 @@ export const other = service({ name: "other.say", handle() { return {}; } });
 `
 
 // linkIs waits until a box measures the link to another as wanted.
-func linkIs(t *testing.T, from, to *nodetest.Box, what string, ok func(client.Link) bool) {
+func linkIs(t *testing.T, from, to *nodetest.Box, what string, ok func(nodeapi.Link) bool) {
 	t.Helper()
-	var last client.Link
+	var last nodeapi.Link
 	defer func() { t.Logf("link %+v", last) }()
 	reach(t, "the link is "+what, func() bool {
 		for _, l := range topology(t, from).Links {
@@ -235,7 +239,7 @@ func givenUp(d *drill, sick *nodetest.Box) (n int) {
 }
 
 // missing counts the nodes that a picture shows as not up.
-func missing(p client.Topology) (n int) {
+func missing(p nodeapi.Topology) (n int) {
 	for _, node := range p.Nodes {
 		if node.State != "up" {
 			n++

@@ -14,8 +14,12 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // quota is the part of a processor that each node gets.
@@ -90,13 +94,13 @@ func TestShareSpreadsWork(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 3})
 	by := f.Boxes[0]
-	pkg := client.NewPackage("work", map[string][]byte{"main.ts": []byte(workCode)})
-	if _, err := by.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage("work", map[string][]byte{"main.ts": []byte(workCode)})
+	if _, err := by.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		t.Fatal(err)
 	}
 	apply := func(text string) {
 		t.Helper()
-		if _, err := by.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "work.yaml", Text: text}}}); err != nil {
+		if _, err := by.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "work.yaml", Text: text}}})); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -117,7 +121,7 @@ func TestShareSpreadsWork(t *testing.T) {
 		for name, rule := range rules {
 			apply("kind: balancer\nname: balancer\nspec: " + rule.balancer + "\n")
 			for _, b := range f.Boxes[1:] {
-				if _, err := by.API.SetWeight(t.Context(), b.Name, rule.others); err != nil {
+				if _, err := by.API.Call(t.Context(), nodeapi.SetWeightOp, wire.WithNameAndBody(b.Name, nodeapi.SetWeight{Weight: new(rule.others)})); err != nil {
 					t.Fatal(err)
 				}
 			}

@@ -6,6 +6,8 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // redisAt waits until boxes agree on which one has the data of Redis, and returns it.
@@ -14,7 +16,7 @@ func redisAt(t *testing.T, boxes []*nodetest.Box) (holder *nodetest.Box) {
 	testkit.Eventually(t, "the nodes agree on who has the data of Redis", func() bool {
 		at := ""
 		for _, b := range boxes {
-			s, err := b.API.Status(t.Context())
+			s, err := b.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 			if err != nil || s.Redis == nil || s.Redis.State != "up" || at != "" && s.Redis.Where != at {
 				return false
 			}

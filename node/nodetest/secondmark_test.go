@@ -7,8 +7,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 // beforeSecondMark is the last release that announces its features in one mark.
@@ -28,7 +30,7 @@ func TestSecondMarkWaitsForEveryNode(t *testing.T) {
 		}
 	})
 	apply := func(b *nodetest.Box, name, more string) error {
-		_, err := b.API.Apply(ctx, client.ApplyRequest{Documents: channelFile(name, more)})
+		_, err := b.API.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: channelFile(name, more)}))
 		return err
 	}
 	restarts := 0
@@ -48,7 +50,7 @@ func TestSecondMarkWaitsForEveryNode(t *testing.T) {
 	}
 	backlog := orphanedBacklog(t, first)
 	move := func() error {
-		moved, err := first.API.MoveSubscription(ctx, backlog, "c1-0")
+		moved, err := first.API.Call(ctx, topicapi.MoveSubscription, topicapi.MoveSubscriptionInput{ID: backlog, Body: topicapi.MoveBacklog{Channel: "c1-0"}})
 		if err == nil && moved.Messages != 1 {
 			t.Fatalf("moved %d messages, want 1", moved.Messages)
 		}
@@ -56,7 +58,7 @@ func TestSecondMarkWaitsForEveryNode(t *testing.T) {
 	}
 	const paused = "async: true, pause_after: 3"
 	create := func(text string) error {
-		_, err := first.API.Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "new.yaml", Text: text}}})
+		_, err := first.API.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "new.yaml", Text: text}}}))
 		return err
 	}
 	const (
@@ -98,16 +100,16 @@ func TestSecondMarkWaitsForEveryNode(t *testing.T) {
 // orphanedBacklog leaves one message without a channel, and returns the ID of its subscription.
 func orphanedBacklog(t *testing.T, b *nodetest.Box) (id string) {
 	t.Helper()
-	apply := func(documents []client.Document) {
+	apply := func(documents []projectapi.Document) {
 		nodetest.Eventually(t, func() error {
-			_, err := b.API.Apply(t.Context(), client.ApplyRequest{Documents: documents})
+			_, err := b.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: documents}))
 			return err
 		})
 	}
 	const unconsumed = "{kind: channel, name: source, spec: {transport: topic, topic: {name: t}, service: signalbox.echo, nodes: absent}}"
-	apply([]client.Document{{Name: "source.yaml", Text: unconsumed}})
+	apply([]projectapi.Document{{Name: "source.yaml", Text: unconsumed}})
 	nodetest.Eventually(t, func() error {
-		_, err := b.API.Publish(t.Context(), "t", client.Publish{ID: "once", Body: []byte("1")})
+		_, err := b.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("t", topicapi.Publish{ID: "once", Body: []byte("1")}))
 		return err
 	})
 	apply(channelFile("source", "status: 200"))
@@ -121,7 +123,7 @@ func orphanedBacklog(t *testing.T, b *nodetest.Box) (id string) {
 }
 
 func orphanOn(t *testing.T, b *nodetest.Box) (id string, err error) {
-	all, err := b.API.Subscriptions(t.Context())
+	all, err := b.API.List(t.Context(), topicapi.ListSubscriptions, wire.None{})
 	for _, s := range all {
 		if s.State == "orphaned" && s.Depth > 0 {
 			id = s.ID

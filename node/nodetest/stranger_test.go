@@ -15,10 +15,12 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -59,27 +61,27 @@ func alter(t *testing.T, token string, f func(*cluster.JoinToken)) string {
 func TestTokensThatLetNobodyIn(t *testing.T) {
 	t.Parallel()
 	n, other := nodetest.Start(t, nodetest.Options{}), nodetest.Start(t, nodetest.Options{})
-	token := func(of *nodetest.Node, in client.CreateJoinToken) client.NewJoinToken {
+	token := func(of *nodetest.Node, in joinapi.CreateJoinToken) joinapi.NewJoinToken {
 		t.Helper()
-		p, err := of.API.CreateJoinToken(t.Context(), in)
+		p, err := of.API.Call(t.Context(), joinapi.CreateJoinTokenOp, wire.WithBody(in))
 		if err != nil {
 			t.Fatal(err)
 		}
 		return p
 	}
-	used := token(n, client.CreateJoinToken{}).Token
+	used := token(n, joinapi.CreateJoinToken{}).Token
 	if _, err := joining.Join(t.Context(), joining.Config{
 		Dir: filepath.Join(testkit.DataDir(t), "box"), Values: map[string]string{"name": "guest"}, Token: used,
 		Env: func(string) (string, bool) { return "", false },
 	}); err != nil {
 		t.Fatal(err)
 	}
-	revoked := token(n, client.CreateJoinToken{Uses: 5})
-	if err := n.API.DeleteJoinToken(t.Context(), revoked.ID); err != nil {
+	revoked := token(n, joinapi.CreateJoinToken{Uses: 5})
+	if err := n.API.Do(t.Context(), joinapi.DeleteJoinToken, wire.ID{ID: revoked.ID}); err != nil {
 		t.Fatal(err)
 	}
-	good := token(n, client.CreateJoinToken{Uses: 5}).Token
-	foreign := token(other, client.CreateJoinToken{Uses: 5}).Token
+	good := token(n, joinapi.CreateJoinToken{Uses: 5}).Token
+	foreign := token(other, joinapi.CreateJoinToken{Uses: 5}).Token
 	here, err := cluster.ParseJoinToken(good)
 	if err != nil {
 		t.Fatal(err)
@@ -102,7 +104,7 @@ func TestTokensThatLetNobodyIn(t *testing.T) {
 			t.Errorf("%s: %v, want %q", name, err, c.want)
 		}
 	}
-	nodes, err := n.API.Nodes(t.Context())
+	nodes, err := n.API.List(t.Context(), statusapi.ListNodes, wire.None{})
 	if err != nil || len(nodes) != 2 {
 		t.Errorf("members are %+v, %v", nodes, err)
 	}
@@ -117,7 +119,7 @@ func expiredToken(t *testing.T, n *nodetest.Node) string {
 		t.Fatal(err)
 	}
 	defer func() { _ = db.Close() }()
-	good, err := n.API.CreateJoinToken(t.Context(), client.CreateJoinToken{})
+	good, err := n.API.Call(t.Context(), joinapi.CreateJoinTokenOp, wire.WithBody(joinapi.CreateJoinToken{}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -150,7 +152,7 @@ func keyFolder(t *testing.T) string {
 func TestStrangers(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"network": "bench"}})
-	self, err := n.API.Nodes(t.Context())
+	self, err := n.API.List(t.Context(), statusapi.ListNodes, wire.None{})
 	if err != nil || len(self) != 1 {
 		t.Fatalf("nodes are %+v, %v", self, err)
 	}
@@ -195,7 +197,7 @@ func TestStrangers(t *testing.T) {
 			t.Errorf("the stranger sees %+v", m)
 		}
 	}
-	if nodes, err := n.API.Nodes(t.Context()); err != nil || len(nodes) != 1 || nodes[0].State != "up" || !nodes[0].Ready {
+	if nodes, err := n.API.List(t.Context(), statusapi.ListNodes, wire.None{}); err != nil || len(nodes) != 1 || nodes[0].State != "up" || !nodes[0].Ready {
 		t.Errorf("nodes are %+v, %v", nodes, err)
 	}
 }

@@ -11,8 +11,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 const subscriberKeys = 300
@@ -68,8 +71,8 @@ func newSubscriber(t *testing.T, perKey int) *subscriber {
 	}))
 	t.Cleanup(partner.Close)
 	s.Fleet, s.url = nodetest.NewFleet(t, nodetest.FleetConfig{Binary: builder.Binary(t), Nodes: 3}), partner.URL
-	pkg := client.NewPackage("work", map[string][]byte{"main.ts": []byte(subscriberCode)})
-	if _, err := s.Boxes[0].API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage("work", map[string][]byte{"main.ts": []byte(subscriberCode)})
+	if _, err := s.Boxes[0].API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		t.Fatal(err)
 	}
 	s.configure(1, false)
@@ -84,7 +87,7 @@ func newSubscriber(t *testing.T, perKey int) *subscriber {
 func (s *subscriber) configure(partitions int, enabled bool) {
 	s.T.Helper()
 	text := fmt.Sprintf(subscriberDefinitions, s.url, partitions, enabled)
-	if _, err := s.Boxes[0].API.Apply(s.T.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "work.yaml", Text: text}}}); err != nil {
+	if _, err := s.Boxes[0].API.Call(s.T.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "work.yaml", Text: text}}})); err != nil {
 		s.T.Fatal(err)
 	}
 }

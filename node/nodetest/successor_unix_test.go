@@ -16,8 +16,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 var leaderStops = flag.Int("leader-stops", 30, "rounds of TestPlannedStopsWithStalledSuccessor")
@@ -64,13 +67,13 @@ func thawAndRequireMajority(t *testing.T, frozen *nodetest.Box, followers []*nod
 	t.Helper()
 	other := followers[1-slices.Index(followers, frozen)]
 	start := time.Now()
-	_, err := other.API.ODBGroup(t.Context())
+	_, err := other.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 	frozen.Thaw()
 	delay = time.Since(start)
 	if err != nil {
 		t.Fatal(err)
 	}
-	group, err := other.API.ODBGroup(t.Context())
+	group, err := other.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 	if err != nil || !group.Majority && !group.AwaitingLeader {
 		t.Errorf("%s reports the loss of a majority after %s has resumed: %+v, %v", other.Name, frozen.Name, group, err)
 	}
@@ -80,9 +83,9 @@ func thawAndRequireMajority(t *testing.T, frozen *nodetest.Box, followers []*nod
 // awaitVoters waits until all three nodes vote. It returns the leader, and all nodes by their IDs.
 func awaitVoters(t *testing.T, f *nodetest.Fleet) (leader *nodetest.Box, byID map[string]*nodetest.Box) {
 	t.Helper()
-	var group client.ODBGroup
+	var group placementapi.ODBGroup
 	testkit.Succeeds(t, func() (err error) {
-		group, err = f.Boxes[0].API.ODBGroup(t.Context())
+		group, err = f.Boxes[0].API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		if err == nil && group.Spare != 1 {
 			return fmt.Errorf("the group is %+v", group)
 		}
@@ -148,10 +151,10 @@ export const forward = service({ name: "forward", handle(ctx, m: { id: string })
 ---
 {kind: channel, name: queued, spec: {method: POST, path: /queued, async: true, service: forward}}`, partner.URL)
 	testkit.Succeeds(t, func() error {
-		_, err := f.Boxes[0].API.Apply(t.Context(), client.ApplyRequest{
-			Packages:  []client.Package{client.NewPackage("forward", map[string][]byte{"main.ts": []byte(code)})},
-			Documents: []client.Document{{Name: "queued.yaml", Text: definitions}},
-		})
+		_, err := f.Boxes[0].API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{
+			Packages:  []api.Package{api.NewPackage("forward", map[string][]byte{"main.ts": []byte(code)})},
+			Documents: []projectapi.Document{{Name: "queued.yaml", Text: definitions}},
+		}))
 		return err
 	})
 	ctx, cancel := context.WithCancel(t.Context())
@@ -189,7 +192,7 @@ func (w *queueWriters) awaitWrites(t *testing.T, nodes []*nodetest.Box, limit ti
 			return sent != nil && sent.After(start) || time.Since(start) > limit
 		})
 		if time.Since(start) > limit {
-			group, err := b.API.ODBGroup(t.Context())
+			group, err := b.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 			t.Fatalf("%s has accepted no message for %v; its group is %+v, %v", b.Name, limit, group, err)
 		}
 	}

@@ -19,6 +19,11 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 // tally changes the configuration by every box of a fleet all the time, reads it by every
@@ -48,7 +53,7 @@ func newTally(d *drill) *tally { return newTallyWithTimeout(d, 8*time.Second) }
 func newTallyWithTimeout(d *drill, timeout time.Duration) *tally {
 	begun := time.Now()
 	reach(d.t, "enough boxes vote", func() bool {
-		g, err := d.Boxes[0].API.ODBGroup(d.t.Context())
+		g, err := d.Boxes[0].API.Call(d.t.Context(), placementapi.ShowODBGroup, wire.None{})
 		return err == nil && g.Spare == (len(d.Boxes)-1)/2
 	})
 	d.t.Logf("enough boxes vote after %v", time.Since(begun).Round(10*time.Millisecond))
@@ -122,7 +127,7 @@ func (a *tally) write(ctx context.Context, i int) {
 		}
 		a.rest.RLock()
 		one, cancel := context.WithTimeout(ctx, a.timeout)
-		_, err := c.Apply(one, client.ApplyRequest{Documents: []client.Document{{Name: "tally.yaml", Text: text}}, Reason: reason})
+		_, err := c.Call(one, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "tally.yaml", Text: text}}, Reason: reason}))
 		cancel()
 		a.rest.RUnlock()
 		if err != nil {
@@ -160,7 +165,7 @@ func (a *tally) read(ctx context.Context, i int) {
 	for pause(ctx, 2*changeInterval()) {
 		one, cancel := context.WithTimeout(ctx, a.timeout)
 		a.look(one, c, m, a.d.Boxes[i].Name)
-		if g, err := c.ODBGroup(one); err == nil && g.Leader != "" && fmt.Sprint(g) != last { // boxes remember answers
+		if g, err := c.Call(one, placementapi.ShowODBGroup, wire.None{}); err == nil && g.Leader != "" && fmt.Sprint(g) != last { // boxes remember answers
 			last = fmt.Sprint(g)
 			a.mu.Lock()
 			if a.leaders[g.Term] == nil {
@@ -179,7 +184,7 @@ func (a *tally) look(ctx context.Context, c *client.Client, m *marked, by string
 	for i := range a.acks {
 		least[i] = a.acks[i].Load()
 	}
-	defs, err := c.AllDefinitions(ctx, "cache", client.Query{})
+	defs, err := c.AllDefinitions(ctx, definitionapi.ListDefinitionsInput{Kind: "cache"})
 	if err != nil {
 		return
 	}
@@ -244,9 +249,9 @@ func (a *tally) end() {
 		there := map[string]int{}
 		// The following change of each writer.
 		next := map[int]int64{}
-		q := client.HistoryQuery{Kind: "cache", Limit: 20} // short runs also read several pages
+		q := revisionapi.HistoryInput{Kind: "cache", Limit: 20} // short runs also read several pages
 		for {
-			page, err := b.API.History(t.Context(), q)
+			page, err := b.API.Call(t.Context(), revisionapi.History, q)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -262,7 +267,7 @@ func (a *tally) end() {
 				} else if next[writer] != 0 && next[writer] < n {
 					t.Errorf("%s: %s (revision %d, at %v) was overwritten by the older change %d", b.Name, r.Reason, r.Revision, r.At, next[writer])
 				}
-				next[writer], q.Before = n, r.Revision
+				next[writer], q.Before = n, &r.Revision
 			}
 			if page.Next == "" {
 				break

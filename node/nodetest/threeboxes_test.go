@@ -9,6 +9,8 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
 )
 
 // Three boxes that keep their ODB themselves lose one of them, all of them and the network
@@ -57,7 +59,7 @@ func (d *drill) leader(t *testing.T) (leader *nodetest.Box) {
 			if !b.Up() {
 				continue
 			}
-			g, err := b.API.ODBGroup(t.Context())
+			g, err := b.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 			for _, other := range d.Boxes {
 				if err == nil && g.Leader == other.Name {
 					leader = other

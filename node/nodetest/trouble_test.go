@@ -13,8 +13,12 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // reach is [testkit.Eventually] with a longer pause, because most conditions here query every node.
@@ -30,9 +34,9 @@ func reach(t *testing.T, what string, ok func() bool) {
 }
 
 // nodeNamed returns how a box sees a node.
-func nodeNamed(t *testing.T, by *nodetest.Box, name string) client.Node {
+func nodeNamed(t *testing.T, by *nodetest.Box, name string) nodeapi.Node {
 	t.Helper()
-	nodes, err := by.API.Nodes(t.Context())
+	nodes, err := by.API.List(t.Context(), statusapi.ListNodes, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -42,7 +46,7 @@ func nodeNamed(t *testing.T, by *nodetest.Box, name string) client.Node {
 		}
 	}
 	t.Fatalf("%s sees no node %s", by.Name, name)
-	return client.Node{}
+	return nodeapi.Node{}
 }
 
 // endsWith wants a process to end by itself with an error that says why.
@@ -102,7 +106,7 @@ func private(t *testing.T, dir string) {
 // oneKey wants every node to have the same one gossip key after a rotation.
 func (d *drill) oneKey(t *testing.T) {
 	t.Helper()
-	r, err := d.Boxes[0].API.RotateGossipKeys(t.Context())
+	r, err := d.Boxes[0].API.Call(t.Context(), keyapi.RotateGossipKeys, wire.None{})
 	if err != nil || !r.Complete || len(r.Nodes) != len(d.Boxes) {
 		t.Fatalf("rotated: %+v, %v", r, err)
 	}
@@ -127,16 +131,16 @@ spec: {method: POST, path: /locked, service: hello.say, security: [door]}
 func sealAnew(t *testing.T, d *drill) {
 	t.Helper()
 	by, off := d.Boxes[0], d.Boxes[1]
-	if _, err := by.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "locked.yaml", Text: locked}}}); err != nil {
+	if _, err := by.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "locked.yaml", Text: locked}}})); err != nil {
 		t.Fatal(err)
 	}
 	for _, b := range d.Boxes {
 		reach(t, b.Name+" lets the key in", func() bool { return opens(t, b) == nil })
 	}
 	off.Kill()
-	r, err := by.API.RotateKeys(t.Context(), client.RotateKeys{})
+	r, err := by.API.Call(t.Context(), keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{}))
 	for err == nil && !r.Finished {
-		r, err = by.API.RotateKeys(t.Context(), client.RotateKeys{Key: r.Key})
+		r, err = by.API.Call(t.Context(), keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{Key: r.Key}))
 	}
 	if err != nil || len(r.Failed) > 0 {
 		t.Fatalf("sealed anew: %+v, %v", r, err)
@@ -144,7 +148,7 @@ func sealAnew(t *testing.T, d *drill) {
 	for _, b := range d.others(off) {
 		reach(t, b.Name+" lets the key in after it was sealed anew", func() bool { return opens(t, b) == nil })
 	}
-	if _, err := by.API.ForgetKeys(t.Context(), client.ForgetKeys{}); err != nil {
+	if _, err := by.API.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{})); err != nil {
 		t.Fatal(err)
 	}
 	off.Start()

@@ -18,6 +18,10 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -62,20 +66,20 @@ func newWitnessCluster(t *testing.T, nodeBinary string) *witnessCluster {
 			}
 		}
 	})
-	awaitGroup := func(fact string, holds func(client.ODBGroup) bool) {
+	awaitGroup := func(fact string, holds func(placementapi.ODBGroup) bool) {
 		testkit.Eventually(t, fact, func() bool {
-			group, err := f.Boxes[nodeA].API.ODBGroup(t.Context())
+			group, err := f.Boxes[nodeA].API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 			return err == nil && holds(group)
 		})
 	}
 	c.args[theWitness] = []string{"witness", "--dir", c.witnessDir, "--name", "third", "--listen", testkit.Address(t)}
-	c.launch(theWitness, f.Token(client.CreateJoinToken{Witness: true}))
-	awaitGroup("the witness to join", func(g client.ODBGroup) bool { return len(g.Members) == 2 })
+	c.launch(theWitness, f.Token(joinapi.CreateJoinToken{Witness: true}))
+	awaitGroup("the witness to join", func(g placementapi.ODBGroup) bool { return len(g.Members) == 2 })
 	settings["control"], settings["gossip"] = testkit.Address(t), testkit.Address(t)
 	f.Upgrade(nodeBinary)
-	f.Join(f.Token(client.CreateJoinToken{}), f.Add())
+	f.Join(f.Token(joinapi.CreateJoinToken{}), f.Add())
 	f.Boxes[nodeB].Start()
-	awaitGroup("three voters", func(g client.ODBGroup) bool { return g.Spare == 1 })
+	awaitGroup("three voters", func(g placementapi.ODBGroup) bool { return g.Spare == 1 })
 	c.states = [3]memberState{memberRunning, memberRunning, memberRunning}
 	var writers sync.WaitGroup
 	t.Cleanup(writers.Wait)
@@ -114,7 +118,7 @@ func (c *witnessCluster) write(node int) {
 		name, sent := fmt.Sprintf("write_%d_%06d", node, n), time.Now()
 		text := fmt.Sprintf("{kind: variable, name: %s, spec: {value: x}}", name)
 		ctx, cancel := context.WithTimeout(c.t.Context(), resumeWithin/3)
-		_, err := c.api(node).Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "write.yaml", Text: text}}})
+		_, err := c.api(node).Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "write.yaml", Text: text}}}))
 		cancel()
 		if err == nil {
 			c.mu.Lock()

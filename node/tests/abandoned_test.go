@@ -13,8 +13,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/definitionapi"
 )
 
 // An HTTP/1 client times out while the node is not yet reading its request, as during a wait for
@@ -37,7 +38,7 @@ func TestAbandonedChangeIsNotApplied(t *testing.T) {
 			t.Errorf("request %d: got %.30q, %v, want %s", i, response, err, want)
 		}
 	}
-	stored, err := n.API.AllDefinitions(t.Context(), "cache", client.Query{})
+	stored, err := n.API.AllDefinitions(t.Context(), definitionapi.ListDefinitionsInput{Kind: "cache"})
 	if err != nil || len(stored) != 1 || stored[0].Name != "cache-0" {
 		t.Errorf("%d changes were applied (%v), want only that of the waiting client", len(stored), err)
 	}
@@ -76,7 +77,7 @@ func startApply(t *testing.T, n *nodetest.Node, name string) *partialRequest {
 	_ = conn.SetDeadline(time.Now().Add(testkit.Patience))
 	body := fmt.Sprintf(`{"documents":[{"name":"a.yaml","text":"kind: cache\nname: %s\nspec: {}\n"}]`, name)
 	_, err = fmt.Fprintf(r.tls, "POST %s/apply HTTP/1.1\r\nHost: node\r\nAuthorization: Bearer %s\r\nConnection: close\r\nExpect: 100-continue\r\n"+
-		"Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", client.Prefix, n.Token, len(body)+1, body)
+		"Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%s", api.Prefix, n.Token, len(body)+1, body)
 	if err == nil {
 		_, err = io.ReadFull(r.tls, make([]byte, len("HTTP/1.1 100 Continue\r\n\r\n")))
 	}

@@ -24,6 +24,11 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/joinapi"
 )
 
 const webhookToken = "T0ken-0f-the-webh00k"
@@ -69,7 +74,7 @@ func alertingCluster(t *testing.T, settings map[string]string, others ...string)
 	maps.Copy(settings, frequent)
 	settings["network"] = "bench"
 	first := nodetest.Start(t, nodetest.Options{Settings: settings})
-	token := first.JoinToken(client.CreateJoinToken{Uses: len(others)}).Token
+	token := first.JoinToken(joinapi.CreateJoinToken{Uses: len(others)}).Token
 	nodes := []*nodetest.Node{first}
 	for _, name := range others {
 		nodes = append(nodes, nodetest.Join(t, name, token, frequent))
@@ -148,7 +153,7 @@ func (a *alerting) awaitODBRecovery(incident string) {
 	testkit.Eventually(a.t, "the webhook has received the ODB's recovery", func() bool {
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		all = slices.DeleteFunc(slices.Clone(a.received), func(n alerts.Notification) bool { return !aboutODB(n) || n.Severity != client.HealthCritical })
+		all = slices.DeleteFunc(slices.Clone(a.received), func(n alerts.Notification) bool { return !aboutODB(n) || n.Severity != healthapi.HealthCritical })
 		return slices.ContainsFunc(all, func(n alerts.Notification) bool { return n.Incident == incident && n.Status == alerts.StatusResolved })
 	})
 	for i, n := range all {
@@ -160,15 +165,15 @@ func (a *alerting) awaitODBRecovery(incident string) {
 }
 
 // awaitAlert waits until a node lists an alert about an object that satisfies a condition.
-func awaitAlert(t *testing.T, n *nodetest.Node, object string, holds func(client.Alert) bool) client.Alert {
+func awaitAlert(t *testing.T, n *nodetest.Node, object string, holds func(alertapi.Alert) bool) alertapi.Alert {
 	t.Helper()
 	return awaitAlertOf(t, n.API, object, holds)
 }
 
-func awaitAlertOf(t *testing.T, c *client.Client, object string, holds func(client.Alert) bool) (found client.Alert) {
+func awaitAlertOf(t *testing.T, c *client.Client, object string, holds func(alertapi.Alert) bool) (found alertapi.Alert) {
 	t.Helper()
 	nodetest.Eventually(t, func() error {
-		list, err := c.Alerts(t.Context())
+		list, err := c.Call(t.Context(), alertapi.ListAlerts, wire.None{})
 		for _, found = range list.Items {
 			if found.Object == object && holds(found) {
 				return nil
@@ -179,8 +184,8 @@ func awaitAlertOf(t *testing.T, c *client.Client, object string, holds func(clie
 	return found
 }
 
-func notified(a client.Alert) bool {
-	return len(a.Notifications) > 0 && !slices.ContainsFunc(a.Notifications, func(n client.AlertNotification) bool { return n.SentAt.IsZero() })
+func notified(a alertapi.Alert) bool {
+	return len(a.Notifications) > 0 && !slices.ContainsFunc(a.Notifications, func(n alertapi.AlertNotification) bool { return n.SentAt.IsZero() })
 }
 
 // A partner fails on three nodes. One mail and one webhook request announce it, although every
@@ -195,8 +200,8 @@ func TestAlertsNotifyOnceOnThreeNodes(t *testing.T) {
 ---
 {kind: notifier, name: ops, spec: {type: mail, connection: relay, to: [ops@example.com], objects: [outgoing/erp]}}`, smtp.Port))
 	a.down.Store("erp", true)
-	alert := awaitAlert(t, nodes[1], "outgoing/erp", func(a client.Alert) bool { return len(a.Notifications) == 2 && notified(a) })
-	if _, err := nodes[2].API.AcknowledgeAlert(t.Context(), alert.ID); err != nil {
+	alert := awaitAlert(t, nodes[1], "outgoing/erp", func(a alertapi.Alert) bool { return len(a.Notifications) == 2 && notified(a) })
+	if _, err := nodes[2].API.Call(t.Context(), alertapi.AcknowledgeAlert, wire.ID{ID: alert.ID}); err != nil {
 		t.Fatal(err)
 	}
 	for i, n := range nodes {
@@ -208,7 +213,7 @@ func TestAlertsNotifyOnceOnThreeNodes(t *testing.T) {
 		awaitStoredAddresses(t, nodes)
 	}
 	for _, n := range nodes {
-		awaitAlert(t, n, "outgoing/erp", func(a client.Alert) bool { return a.ID == alert.ID && a.AcknowledgedBy == "local" })
+		awaitAlert(t, n, "outgoing/erp", func(a alertapi.Alert) bool { return a.ID == alert.ID && a.AcknowledgedBy == "local" })
 	}
 	a.down.Store("crm", true) // a repeat would arrive before this
 	a.await("firing outgoing/erp", "firing outgoing/crm")
@@ -262,17 +267,17 @@ func TestAlertsWithoutQuorum(t *testing.T) {
 	odbState(t, last, "down")
 	a.down.Store("crm", true)
 	a.await("firing outgoing/erp", "firing outgoing/crm")
-	outage := awaitAlert(t, last, "cluster/acme", func(a client.Alert) bool {
-		return a.Condition == "odb" && a.Severity == client.HealthCritical && notified(a)
+	outage := awaitAlert(t, last, "cluster/acme", func(a alertapi.Alert) bool {
+		return a.Condition == "odb" && a.Severity == healthapi.HealthCritical && notified(a)
 	})
-	if _, err := last.API.AcknowledgeAlert(t.Context(), awaitAlert(t, last, "outgoing/crm", notified).ID); err != nil {
+	if _, err := last.API.Call(t.Context(), alertapi.AcknowledgeAlert, wire.ID{ID: awaitAlert(t, last, "outgoing/crm", notified).ID}); err != nil {
 		t.Errorf("acknowledge without the ODB: %v", err)
 	}
 	for i, n := range nodes[:2] {
 		nodes[i] = nodetest.Start(t, nodetest.Options{Dir: n.Dir})
 	}
 	a.awaitODBRecovery(outage.ID)
-	awaitAlert(t, nodes[0], "outgoing/crm", func(a client.Alert) bool { return a.AcknowledgedBy == "local" })
+	awaitAlert(t, nodes[0], "outgoing/crm", func(a alertapi.Alert) bool { return a.AcknowledgedBy == "local" })
 	a.down.Store("billing", true)
 	a.await("firing outgoing/erp", "firing outgoing/crm", "firing outgoing/billing")
 	a.awaitODBRecovery(outage.ID)
@@ -285,12 +290,12 @@ func TestAlertsSurviveARestore(t *testing.T) {
 	a.define(n, "erp", "crm")
 	a.down.Store("erp", true)
 	alert := awaitAlert(t, n, "outgoing/erp", notified)
-	mute, err := n.API.MuteAlerts(t.Context(), client.MuteRequest{Object: "crm", For: "1h", Reason: "maintenance"})
+	mute, err := n.API.Call(t.Context(), alertapi.MuteAlerts, wire.WithBody(alertapi.MuteRequest{Object: "crm", For: "1h", Reason: "maintenance"}))
 	if err != nil {
 		t.Fatal(err)
 	}
 	a.down.Store("crm", true)
-	awaitAlert(t, n, "outgoing/crm", func(a client.Alert) bool { return a.MutedUntil.Equal(mute.Until) })
+	awaitAlert(t, n, "outgoing/crm", func(a alertapi.Alert) bool { return a.MutedUntil.Equal(mute.Until) })
 	if err := n.Stop(); err != nil { // stores the state
 		t.Fatal(err)
 	}
@@ -300,9 +305,9 @@ func TestAlertsSurviveARestore(t *testing.T) {
 		t.Fatal(err)
 	}
 	restored := restoreFrom(t, file, "replicated", &logText{})
-	awaitAlert(t, restored, "outgoing/erp", func(a client.Alert) bool { return a.ID == alert.ID && notified(a) })
+	awaitAlert(t, restored, "outgoing/erp", func(a alertapi.Alert) bool { return a.ID == alert.ID && notified(a) })
 	a.await("firing outgoing/erp")
-	if err := restored.API.UnmuteAlerts(t.Context(), mute.ID); err != nil {
+	if err := restored.API.Do(t.Context(), alertapi.UnmuteAlerts, wire.ID{ID: mute.ID}); err != nil {
 		t.Fatal(err)
 	}
 	a.await("firing outgoing/erp", "firing outgoing/crm")
@@ -320,19 +325,19 @@ func TestAlertDeliveryFailure(t *testing.T) {
 	a.define(n, "erp")
 	n.Apply(`{kind: notifier, name: pager, spec: {type: service, service: ops.page}}`)
 	a.hookStatus.Store(http.StatusNotFound)
-	test, err := n.API.TestNotifier(t.Context(), "hook")
+	test, err := n.API.Call(t.Context(), alertapi.TestNotifier, wire.Name{Name: "hook"})
 	if err != nil || test.OK || !strings.Contains(test.Error, "404") {
 		t.Errorf("test = %+v, %v; want status 404", test, err)
 	}
 	testkit.Succeeds(t, func() error {
-		failed, err := n.API.Audit(t.Context(), client.AuditQuery{Action: "testNotifier", Outcome: "failed"})
+		failed, err := n.API.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Action: "testNotifier", Outcome: "failed"})
 		if err == nil && len(failed.Items) != 1 {
 			err = fmt.Errorf("the failed tests in the audit log are %+v, want one", failed.Items)
 		}
 		return err
 	})
 	a.down.Store("erp", true)
-	alert := awaitAlert(t, n, "outgoing/erp", func(a client.Alert) bool {
+	alert := awaitAlert(t, n, "outgoing/erp", func(a alertapi.Alert) bool {
 		return len(a.Notifications) == 2 && strings.Contains(a.Notifications[0].Error, "404") && !a.Notifications[1].SentAt.IsZero()
 	})
 	a.hookStatus.Store(0)

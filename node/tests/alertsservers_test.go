@@ -13,9 +13,12 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func TestAlertsOnDatabaseServers(t *testing.T) {
@@ -48,11 +51,11 @@ func testAlertsOnServer(a *alerting, scheme string, server *testservers.Server) 
 	failed, sent := hookAttempts(t, lowest, "failed"), hookAttempts(t, lowest, "sent")
 	testkit.Eventually(t, "the node with the lowest ID tries to notify", func() bool { return hookAttempts(t, lowest, "failed") > failed })
 	a.hookStatus.Store(0)
-	outage := awaitAlert(t, other, "cluster/acme", func(a client.Alert) bool { return a.Condition == "odb" && notified(a) })
+	outage := awaitAlert(t, other, "cluster/acme", func(a alertapi.Alert) bool { return a.Condition == "odb" && notified(a) })
 	if got := hookAttempts(t, lowest, "sent") - sent; got != 1 {
 		t.Errorf("the node with the lowest ID sent %d notifications during the outage, want 1", got)
 	}
-	if _, err := other.API.AcknowledgeAlert(t.Context(), alert.ID); err != nil {
+	if _, err := other.API.Call(t.Context(), alertapi.AcknowledgeAlert, wire.ID{ID: alert.ID}); err != nil {
 		t.Errorf("acknowledge without the ODB: %v", err)
 	}
 
@@ -80,11 +83,11 @@ func testAlertsOnServer(a *alerting, scheme string, server *testservers.Server) 
 
 func lowestID(t *testing.T, nodes []*nodetest.Node) *nodetest.Node {
 	t.Helper()
-	members, err := nodes[0].API.Nodes(t.Context())
+	members, err := nodes[0].API.List(t.Context(), statusapi.ListNodes, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	name := slices.MinFunc(members, func(a, b client.Node) int { return strings.Compare(a.ID, b.ID) }).Name
+	name := slices.MinFunc(members, func(a, b nodeapi.Node) int { return strings.Compare(a.ID, b.ID) }).Name
 	return nodes[slices.IndexFunc(nodes, func(n *nodetest.Node) bool { return n.Name == name })]
 }
 
@@ -105,7 +108,7 @@ func hookAttempts(t *testing.T, n *nodetest.Node, outcome string) int {
 func awaitTimeline(t *testing.T, n *nodetest.Node, incident, want string) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		events, err := n.API.AlertEvents(t.Context(), incident, "", 100)
+		events, err := n.API.Call(t.Context(), alertapi.ListAlertEvents, alertapi.ListAlertEventsInput{Incident: incident, Limit: 100})
 		var types []string
 		for _, e := range slices.Backward(events.Items) {
 			types = append(types, e.Type)

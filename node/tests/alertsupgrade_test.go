@@ -9,10 +9,15 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // beforeAlerts is the last release without health and alerts.
@@ -30,13 +35,13 @@ func TestAlertsDuringAnUpgrade(t *testing.T) {
 	})
 	first := f.Boxes[0]
 	apply := func(text string) error {
-		_, err := first.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "alerts.yaml", Text: text}}})
+		_, err := first.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "alerts.yaml", Text: text}}}))
 		return err
 	}
 	upgrade := func(b *nodetest.Box) {
 		t.Helper()
 		testkit.Succeeds(t, func() error {
-			g, err := first.API.ODBGroup(t.Context())
+			g, err := first.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 			if err == nil && g.Spare != 1 {
 				err = fmt.Errorf("the replica group is %+v", g)
 			}
@@ -58,13 +63,13 @@ func TestAlertsDuringAnUpgrade(t *testing.T) {
 
 	const old = "node box2 runs an earlier release; node box3 runs an earlier release"
 	testkit.Succeeds(t, func() error {
-		s, err := first.API.Status(t.Context())
+		s, err := first.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err != nil {
 			return err
 		}
 		h := s.Health
-		nodeDown := slices.ContainsFunc(h.Findings, func(f client.Finding) bool { return f.Condition == "node_down" })
-		if nodeDown || h.State != client.HealthCritical || health.WhyUnchecked(h.Gaps, "connection_down", "outgoing/erp") != old {
+		nodeDown := slices.ContainsFunc(h.Findings, func(f healthapi.Finding) bool { return f.Condition == "node_down" })
+		if nodeDown || h.State != healthapi.HealthCritical || health.WhyUnchecked(h.Gaps, "connection_down", "outgoing/erp") != old {
 			return fmt.Errorf("the health is %+v, want the connection, and the old nodes up but unchecked", *h)
 		}
 		return nil
@@ -79,9 +84,9 @@ func TestAlertsDuringAnUpgrade(t *testing.T) {
 	}
 
 	// The built-in rule fires. Its alert cannot resolve while the old nodes may see the partner down.
-	alert := awaitAlertOf(t, first.API, "outgoing/erp", func(a client.Alert) bool { return a.Unchecked == "" })
+	alert := awaitAlertOf(t, first.API, "outgoing/erp", func(a alertapi.Alert) bool { return a.Unchecked == "" })
 	a.down.Delete("erp")
-	awaitAlertOf(t, first.API, "outgoing/erp", func(a client.Alert) bool { return a.ID == alert.ID && a.Unchecked == old })
+	awaitAlertOf(t, first.API, "outgoing/erp", func(a alertapi.Alert) bool { return a.ID == alert.ID && a.Unchecked == old })
 	testkit.Succeeds(t, func() error {
 		out, err := exec.CommandContext(t.Context(), binary, "alerts", "--dir", first.Dir).CombinedOutput()
 		if want := "connection-down on outgoing/erp stays open until it can be checked again: " + old; !strings.Contains(string(out), want) {
@@ -90,7 +95,7 @@ func TestAlertsDuringAnUpgrade(t *testing.T) {
 		return nil
 	})
 	a.down.Store("erp", true)
-	if _, err := first.API.AcknowledgeAlert(t.Context(), alert.ID); err != nil {
+	if _, err := first.API.Call(t.Context(), alertapi.AcknowledgeAlert, wire.ID{ID: alert.ID}); err != nil {
 		t.Fatal(err)
 	}
 
@@ -98,7 +103,7 @@ func TestAlertsDuringAnUpgrade(t *testing.T) {
 	upgrade(f.Boxes[2])
 	testkit.Succeeds(t, func() error { return apply(a.notifier()) })
 	for _, b := range f.Boxes {
-		awaitAlertOf(t, b.API, "outgoing/erp", func(a client.Alert) bool {
+		awaitAlertOf(t, b.API, "outgoing/erp", func(a alertapi.Alert) bool {
 			return a.ID == alert.ID && a.AcknowledgedBy != "" && a.Unchecked == "" && notified(a)
 		})
 	}

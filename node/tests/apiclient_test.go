@@ -9,8 +9,11 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/generatorapi"
+	"signalbox.internal/node/wire/trialapi"
 )
 
 // shopAPI echoes each request, except for the orders that name a misbehavior.
@@ -43,7 +46,7 @@ func TestGeneratedClientCallsItsAPI(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	generated, err := n.API.GenerateClient(t.Context(), client.GenerateClientRequest{Name: "shop", Document: string(document)})
+	generated, err := n.API.Call(t.Context(), generatorapi.GenerateClient, wire.WithBody(generatorapi.GenerateClientRequest{Name: "shop", Document: string(document)}))
 	if err != nil || len(generated.Warnings) > 0 || generated.URL != "http://127.0.0.1:1/v1" || len(generated.Operations) != 6 {
 		t.Fatalf("got %+v, %q, %s, %v; want 6 operations", generated.Operations, generated.Warnings, generated.URL, err)
 	}
@@ -63,8 +66,8 @@ func TestGeneratedClientCallsItsAPI(t *testing.T) {
 	} {
 		main := `import { blobs, service } from "@signalbox/sdk"; import * as api from "./shop-client";
 export const s = service({ name: "s", handle: (ctx) => ` + code + ` });`
-		draft := client.NewPackage("p", map[string][]byte{generated.Path: []byte(generated.Source), "src/main.ts": []byte(main)})
-		trial, err := n.API.TryPackage(t.Context(), client.TrialRequest{Package: draft, Service: "s", Live: true})
+		draft := api.NewPackage("p", map[string][]byte{generated.Path: []byte(generated.Source), "src/main.ts": []byte(main)})
+		trial, err := n.API.Call(t.Context(), trialapi.TryPackage, wire.WithBody(trialapi.TrialRequest{Package: draft, Service: "s", Live: true}))
 		got := fmt.Sprintln(trial.Code, trial.Status, trial.Error, trial.Messages)
 		if trial.Output != nil {
 			got = trial.Output.Text

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/auditapi"
 )
 
 // What a node does by itself is in the audit log: start, stop, deploy folder, demo.
@@ -37,7 +37,7 @@ func TestAuditOfTheNodeItself(t *testing.T) {
 	}
 	n = nodetest.Start(t, nodetest.Options{Dir: dir})
 	nodetest.Eventually(t, func() error {
-		l, err := n.API.Audit(t.Context(), client.AuditQuery{})
+		l, err := n.API.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{})
 		if err != nil {
 			return err
 		}

@@ -12,9 +12,11 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 )
 
@@ -31,14 +33,14 @@ func backlogChannel(enabled bool) string {
 // re-encrypted.
 func rotateAll(t *testing.T, n *nodetest.Node) int {
 	t.Helper()
-	var r client.Rotation
+	var r keyapi.Rotation
 	for !r.Finished {
 		var err error
 		if r, err = onePart(t.Context(), n.API, r.Key); err != nil || len(r.Failed) > 0 {
 			t.Fatalf("rotate: %+v, %v", r, err)
 		}
 	}
-	if done, err := n.API.ForgetKeys(t.Context(), client.ForgetKeys{}); err != nil || !done.Done {
+	if done, err := n.API.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{})); err != nil || !done.Done {
 		t.Fatalf("delete the old keys: %+v, %v", done, err)
 	}
 	return r.Messages
@@ -74,7 +76,7 @@ func TestBacklogSurvivesMaintenance(t *testing.T) {
 	if _, err := onePart(t.Context(), n.API, ""); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.API.ForgetKeys(t.Context(), client.ForgetKeys{}); err == nil || !strings.Contains(err.Error(), "messages, dead letters or cursors are still encrypted") {
+	if _, err := n.API.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{})); err == nil || !strings.Contains(err.Error(), "messages, dead letters or cursors are still encrypted") {
 		t.Fatalf("deleting a key that messages need: %v", err)
 	}
 	if values := rotateAll(t, n); values != len(want) {
@@ -92,7 +94,7 @@ func TestBacklogSurvivesMaintenance(t *testing.T) {
 	}
 	inUse(t, []*nodetest.Node{n}, "replicated")
 	rotateAll(t, n)
-	report, err := n.API.CheckODB(t.Context())
+	report, err := n.API.Call(t.Context(), placementapi.CheckODB, wire.None{})
 	for _, check := range []string{"queues", "message keys"} {
 		if !slices.ContainsFunc(report.Findings, func(f odb.Finding) bool { return f.Check == check && f.Level == odb.FindingOK }) {
 			t.Errorf("no passed check %q in %+v, %v", check, report.Findings, err)

@@ -23,11 +23,20 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -56,18 +65,18 @@ func lived(t *testing.T, o nodetest.Options) (n *nodetest.Node, viewer string) {
 	n.Deploy("hello", helloV1)
 	n.Apply(securedChannel)
 	n.Apply("kind: outgoing\nname: erp\nspec: {url: https://erp.example, timeout: 3s}\n")
-	if _, err := n.API.CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Viewer}); err != nil {
+	if _, err := n.API.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Viewer})); err != nil {
 		t.Fatal(err)
 	}
-	token, err := n.API.CreateToken(t.Context(), client.CreateToken{Account: "ann", NoExpiry: true})
+	token, err := n.API.Call(t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "ann", NoExpiry: true}))
 	if err != nil {
 		t.Fatal(err)
 	}
-	d, err := n.API.Definition(t.Context(), "outgoing", "erp")
+	d, err := n.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: "erp"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, err := n.API.RenameDefinition(t.Context(), d, client.RenameDefinition{Name: "erp-żółw"})
+	w, err := n.API.RenameDefinition(t.Context(), d, definitionapi.RenameDefinition{Name: "erp-żółw"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -98,7 +107,7 @@ func backUp(t *testing.T, n *nodetest.Node) (file string, revision int64) {
 			t.Errorf("the file shows %q in clear", planted)
 		}
 	}
-	if s, err := n.API.Status(t.Context()); err != nil || s.LastBackup == nil || s.LastBackup.Bytes != int64(b.Len()) {
+	if s, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{}); err != nil || s.LastBackup == nil || s.LastBackup.Bytes != int64(b.Len()) {
 		t.Errorf("the backup of %d bytes is remembered as %+v, %v", b.Len(), s.LastBackup, err)
 	}
 	file = filepath.Join(t.TempDir(), "acme.sbx")
@@ -150,7 +159,7 @@ func past(t *testing.T, api *client.Client, revision int64) string {
 		keep(api.State(t.Context(), rev+1))
 	}
 	for before := revision + 1; before > 1; {
-		l, err := api.History(t.Context(), client.HistoryQuery{Before: before, Limit: 50, Diff: true})
+		l, err := api.Call(t.Context(), revisionapi.History, revisionapi.HistoryInput{Before: &before, Limit: 50, Diff: true})
 		keep(l.Items, err)
 		before = l.Items[len(l.Items)-1].Revision
 	}
@@ -171,7 +180,7 @@ func sameCluster(t *testing.T, old, restored *nodetest.Node, revision int64, vie
 	if want, got := past(t, old.API, revision), past(t, restored.API, revision); got != want {
 		t.Errorf("the past differs:\n%s\nwant\n%s", got, want)
 	}
-	status, err := nodetest.NewClient(t, restored.Control, old.CA, viewer).Status(ctx) // the old CA, the old token
+	status, err := nodetest.NewClient(t, restored.Control, old.CA, viewer).Call(ctx, statusapi.GetStatus, wire.None{}) // the old CA, the old token
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -181,19 +190,19 @@ func sameCluster(t *testing.T, old, restored *nodetest.Node, revision int64, vie
 	if status.LastBackup == nil || status.LastBackup.Revision != revision || status.LastBackup.By != "admin" {
 		t.Errorf("the last backup is %+v", status.LastBackup)
 	}
-	if p, err := restored.API.PartialProject(ctx, "service/hello.say"); err != nil || p.Source.Definitions["restore"].ID == "" {
+	if p, err := restored.API.Call(ctx, projectapi.ExportProject, projectapi.ExportProjectInput{Definition: []string{"service/hello.say"}}); err != nil || p.Source.Definitions["restore"].ID == "" {
 		t.Errorf("the export does not identify the restore: %+v, %v", p.Source, err)
 	}
-	versions, err := restored.API.Versions(ctx, "hello.say")
+	versions, err := restored.API.List(ctx, serviceapi.ListVersions, wire.Name{Name: "hello.say"})
 	if err != nil || len(versions) != 2 {
 		t.Errorf("versions %+v, %v", versions, err)
 	}
-	accounts, err := restored.API.Accounts(ctx)
+	accounts, err := restored.API.List(ctx, accessapi.ListAccounts, wire.None{})
 	if err != nil || len(accounts) != 2 {
 		t.Errorf("accounts %+v, %v", accounts, err)
 	}
-	oldNodes, err1 := old.API.Nodes(ctx)
-	newNodes, err2 := restored.API.Nodes(ctx)
+	oldNodes, err1 := old.API.List(ctx, statusapi.ListNodes, wire.None{})
+	newNodes, err2 := restored.API.List(ctx, statusapi.ListNodes, wire.None{})
 	if err := errors.Join(err1, err2); err != nil || oldNodes[0].ID == newNodes[0].ID {
 		t.Errorf("the node has the id of the old one (%v)", err)
 	}
@@ -222,7 +231,7 @@ func TestBackupOfALiveNode(t *testing.T) {
 	wg.Go(func() {
 		for ; throttle(ctx, changePause); writes.Add(1) {
 			doc := fmt.Sprintf("kind: channel\nname: live%d\nspec: {path: /live/%d, service: hello.say}\n", writes.Load()%7, writes.Load())
-			if _, err := n.API.Apply(context.Background(), client.ApplyRequest{Documents: []client.Document{{Name: "a", Text: doc}}}); err != nil {
+			if _, err := n.API.Call(context.Background(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "a", Text: doc}}})); err != nil {
 				t.Errorf("a change during the backup: %v", err)
 				return
 			}
@@ -273,7 +282,7 @@ func inspectedBy(t *testing.T, n *nodetest.Node, file string, revision int64) {
 		"no backup":          {phrase, []byte(strings.Repeat("nothing\n", 100)), "it is not a Signalbox backup"},
 	} {
 		_, err := n.API.InspectBackup(t.Context(), bad.passphrase, bytes.NewReader(bad.content))
-		if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusUnprocessableEntity || !strings.Contains(p.Detail, bad.want) {
+		if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusUnprocessableEntity || !strings.Contains(p.Detail, bad.want) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
@@ -351,7 +360,7 @@ func backFromServer(t *testing.T, n *nodetest.Node, dsn string) {
 	if got, err := back.API.Export(t.Context()); err != nil || !bytes.Equal(got, want) {
 		t.Errorf("back from the server the export differs (%v):\n%s\nwant\n%s", err, got, want)
 	}
-	if s, err := back.API.Status(t.Context()); err != nil || s.ODB.Kind != "sqlite" || s.LastBackup == nil || s.LastBackup.By != "" {
+	if s, err := back.API.Call(t.Context(), statusapi.GetStatus, wire.None{}); err != nil || s.ODB.Kind != "sqlite" || s.LastBackup == nil || s.LastBackup.By != "" {
 		t.Errorf("status %+v, %v", s, err)
 	}
 	audited(t, back, "restore", 2)
@@ -364,7 +373,7 @@ func backFromServer(t *testing.T, n *nodetest.Node, dsn string) {
 func audited(t *testing.T, n *nodetest.Node, action string, want int) {
 	t.Helper()
 	nodetest.Eventually(t, func() error {
-		l, err := n.API.Audit(t.Context(), client.AuditQuery{Action: action})
+		l, err := n.API.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Action: action})
 		if err == nil && len(l.Items) != want || strings.Contains(fmt.Sprint(l), phrase) {
 			err = fmt.Errorf("the audit log has %+v, want %d entries of a %s", l.Items, want, action)
 		}

@@ -18,6 +18,11 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // scheduleTo returns the schedule "nightly", which retains one file, and its connection.
@@ -38,10 +43,10 @@ func folderAt(root string) map[string]any {
 }
 
 // awaitSchedule waits until the only schedule meets a condition.
-func awaitSchedule(t *testing.T, c *client.Client, done func(client.BackupSchedule) bool) (s client.BackupSchedule) {
+func awaitSchedule(t *testing.T, c *client.Client, done func(backupapi.BackupSchedule) bool) (s backupapi.BackupSchedule) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		all, err := c.BackupSchedules(t.Context())
+		all, err := c.List(t.Context(), backupapi.ListBackupSchedules, wire.None{})
 		if err != nil || len(all) != 1 || !done(all[0]) {
 			return fmt.Errorf("the schedules are %+v: %w", all, err)
 		}
@@ -51,12 +56,12 @@ func awaitSchedule(t *testing.T, c *client.Client, done func(client.BackupSchedu
 	return s
 }
 
-func runSchedule(t *testing.T, c *client.Client) client.BackupSchedule {
+func runSchedule(t *testing.T, c *client.Client) backupapi.BackupSchedule {
 	t.Helper()
-	if _, err := c.RunBackup(t.Context(), "nightly"); err != nil {
+	if _, err := c.Call(t.Context(), backupapi.RunBackup, wire.Name{Name: "nightly"}); err != nil {
 		t.Fatal(err)
 	}
-	return awaitSchedule(t, c, func(s client.BackupSchedule) bool { return s.Running == nil })
+	return awaitSchedule(t, c, func(s backupapi.BackupSchedule) bool { return s.Running == nil })
 }
 
 // storeBackup runs the schedule, requires that only the new file remains, and returns its content.
@@ -66,7 +71,7 @@ func storeBackup(t *testing.T, c *client.Client) []byte {
 	if s.Error != "" || s.Last.Warning != "" || s.Test.Error != "" {
 		t.Fatalf("the backup has a problem: %q, %+v, %+v", s.Error, s.Last, s.Test)
 	}
-	files, err := c.BackupFiles(t.Context(), "nightly")
+	files, err := c.List(t.Context(), backupapi.ListBackupFiles, wire.Name{Name: "nightly"})
 	if err != nil || len(files) != 1 || files[0].Name != s.Last.File || files[0].Unverified {
 		t.Fatalf("the files are %+v, want only %s: %v", files, s.Last.File, err)
 	}
@@ -81,9 +86,9 @@ func storeBackup(t *testing.T, c *client.Client) []byte {
 func awaitBackupAlert(t *testing.T, c *client.Client, want string) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		alerts, err := c.Alerts(t.Context())
+		alerts, err := c.Call(t.Context(), alertapi.ListAlerts, wire.None{})
 		got := ""
-		if i := slices.IndexFunc(alerts.Items, func(a client.Alert) bool { return a.Rule == "backup-failed" }); i >= 0 {
+		if i := slices.IndexFunc(alerts.Items, func(a alertapi.Alert) bool { return a.Rule == "backup-failed" }); i >= 0 {
 			got = alerts.Items[i].Message + " " + alerts.Items[i].Detail
 		}
 		if err != nil || !strings.Contains(got, want) || want == "" && got != "" {
@@ -126,10 +131,10 @@ func TestScheduledBackupToOpenSSH(t *testing.T) {
 	recovers := func(c *client.Client) {
 		t.Helper()
 		testkit.Succeeds(t, func() error {
-			_, err := c.RunBackup(t.Context(), "nightly")
+			_, err := c.Call(t.Context(), backupapi.RunBackup, wire.Name{Name: "nightly"})
 			return err
 		})
-		s := awaitSchedule(t, c, func(s client.BackupSchedule) bool { return s.Running == nil })
+		s := awaitSchedule(t, c, func(s backupapi.BackupSchedule) bool { return s.Running == nil })
 		awaitBackupAlert(t, c, "")
 		if left, _ := filepath.Glob(filepath.Join(server.Root, "sb", "*")); !slices.Equal(left, []string{foreign, filepath.Join(server.Root, "sb", s.Last.File)}) {
 			t.Errorf("the server has %q, want the foreign file and %s", left, s.Last.File)
@@ -144,10 +149,10 @@ func TestScheduledBackupToOpenSSH(t *testing.T) {
 
 	restored := restoreScheduled(t, content, "replicated")
 	awaitBackupAlert(t, restored.API, "is paused because the cluster was restored")
-	if _, err := restored.API.RunBackup(t.Context(), "nightly"); err == nil || !strings.Contains(err.Error(), "backup resume") {
+	if _, err := restored.API.Call(t.Context(), backupapi.RunBackup, wire.Name{Name: "nightly"}); err == nil || !strings.Contains(err.Error(), "backup resume") {
 		t.Errorf("running a paused schedule: %v", err)
 	}
-	if _, err := restored.API.ResumeBackup(t.Context(), "nightly"); err != nil {
+	if _, err := restored.API.Call(t.Context(), backupapi.ResumeBackup, wire.Name{Name: "nightly"}); err != nil {
 		t.Fatal(err)
 	}
 	if testkit.In(testkit.Chaos) { // the lease of the run that wrote the backup takes 55 s to expire
@@ -192,20 +197,20 @@ func TestScheduledBackupSurvivesItsNode(t *testing.T) {
 	fleet := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: kittest.Binary(t), Nodes: 3, ODB: "replicated", Settings: map[string]string{"file_roots": shared}})
 	first, other := fleet.Boxes[0], fleet.Boxes[1]
 	apply := func(cron string) {
-		if _, err := other.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "b.yaml", Text: scheduleTo(t, folderAt(shared), cron)}}}); err != nil {
+		if _, err := other.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "b.yaml", Text: scheduleTo(t, folderAt(shared), cron)}}})); err != nil {
 			t.Fatal(err)
 		}
 	}
 	apply(leapDays)
 	testkit.Succeeds(t, func() error {
-		group, err := other.API.ODBGroup(t.Context())
+		group, err := other.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		if err == nil && group.Spare == 0 {
 			err = fmt.Errorf("the ODB cannot lose a node yet: %+v", group)
 		}
 		return err
 	})
 	storeBackup(t, other.API)
-	if s, err := first.API.RunBackup(t.Context(), "nightly"); err != nil || s.Running == nil {
+	if s, err := first.API.Call(t.Context(), backupapi.RunBackup, wire.Name{Name: "nightly"}); err != nil || s.Running == nil {
 		t.Fatalf("started %+v: %v", s, err)
 	}
 	first.Kill()
@@ -213,7 +218,7 @@ func TestScheduledBackupSurvivesItsNode(t *testing.T) {
 	apply("*/10 * * * * *")
 	awaitBackupAlert(t, other.API, "")
 	apply(leapDays)
-	awaitSchedule(t, other.API, func(s client.BackupSchedule) bool { return s.Running == nil })
+	awaitSchedule(t, other.API, func(s backupapi.BackupSchedule) bool { return s.Running == nil })
 	storeBackup(t, other.API)
 	if left, err := os.ReadDir(filepath.Join(shared, "sb")); err != nil || len(left) != 1 {
 		t.Errorf("the folder has %v, want one file: %v", left, err)

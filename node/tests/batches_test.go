@@ -18,9 +18,15 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/payload/xlsx"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // priceCode inserts a batch once: its index is unique in the same transaction.
@@ -109,13 +115,13 @@ func openShop(t *testing.T) (*testservers.Server, *pgx.Conn) {
 	return server, db
 }
 
-func install(t *testing.T, api *client.Client, code, definitions string) {
+func install(t *testing.T, admin *client.Client, code, definitions string) {
 	t.Helper()
-	pkg := client.NewPackage("prices", map[string][]byte{"main.ts": []byte(code)})
-	if _, err := api.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage("prices", map[string][]byte{"main.ts": []byte(code)})
+	if _, err := admin.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := api.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "prices.yaml", Text: definitions}}}); err != nil {
+	if _, err := admin.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "prices.yaml", Text: definitions}}})); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -161,7 +167,7 @@ func testPriceList(t *testing.T, rows, parallel int) {
 	dropPriceList(t, filepath.Join(dir, "files", "inbox"), rows)
 	awaitStoredBatches(t, db, half+parallel-1)
 	testkit.Succeeds(t, func() error {
-		s, err := p.API.Status(t.Context())
+		s, err := p.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err != nil || len(s.Files) != 1 || s.Files[0].Batches != half || s.Files[0].Records != int64(half)*1000 {
 			return fmt.Errorf("the progress is %+v (%v)", s.Files, fmt.Sprint(err))
 		}
@@ -177,7 +183,7 @@ func testPriceList(t *testing.T, rows, parallel int) {
 		t.Errorf("the error is %q, want %q", failed.Error, want)
 	}
 	exec("alter table batches drop constraint late")
-	if out, err := p.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}}); err != nil || out.Items[0].Outcome != "done" && out.Items[0].Outcome != "processing" {
+	if out, err := p.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{failed.ID}})); err != nil || out.Items[0].Outcome != "done" && out.Items[0].Outcome != "processing" {
 		t.Fatalf("resend: %+v, %v", out, err)
 	}
 	awaitMessage(t, p.API, "resolved")
@@ -206,10 +212,10 @@ func awaitStoredBatches(t *testing.T, db *pgx.Conn, want int) {
 }
 
 // awaitMessage waits until the log has exactly one message, in a state.
-func awaitMessage(t *testing.T, api *client.Client, state string) (m client.Message) {
+func awaitMessage(t *testing.T, api *client.Client, state string) (m messageapi.Message) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		list, err := api.Messages(t.Context(), client.MessageQuery{Channel: "prices", From: time.Now().Add(-time.Hour)})
+		list, err := api.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: "prices", From: time.Now().Add(-time.Hour)})
 		if err != nil || len(list.Items) != 1 || list.Items[0].State != state {
 			return fmt.Errorf("want one %s message, got %+v (%v)", state, list.Items, fmt.Sprint(err))
 		}

@@ -16,9 +16,11 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // blobHandlers become services and POST channels of the same name, with body=blob.
@@ -180,7 +182,7 @@ func testLargeBlobs(t *testing.T, n *nodetest.Node, files string) {
 }
 
 func testForwardedBlobs(t *testing.T, server *nodetest.Node) {
-	entry := nodetest.Join(t, "entry", server.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"roles": "scheduler"})
+	entry := nodetest.Join(t, "entry", server.JoinToken(joinapi.CreateJoinToken{}).Token, map[string]string{"roles": "scheduler"})
 	nodetest.Eventually(t, func() error {
 		if a := entry.Do("POST", "/digest", ""); a.Status != 200 {
 			return fmt.Errorf("got %d %s", a.Status, a.Body)
@@ -196,7 +198,7 @@ func testForwardedBlobs(t *testing.T, server *nodetest.Node) {
 func testBlobResend(t *testing.T, n *nodetest.Node) {
 	cid := n.Do("POST", "/fail", "abc").Header.Get("X-Correlation-Id")
 	nodetest.Eventually(t, func() error {
-		got, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{cid}})
+		got, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{cid}}))
 		if err != nil || len(got.Items) != 1 || got.Items[0].Outcome != "skipped" || !strings.Contains(got.Items[0].Error, "refers to a blob") {
 			return fmt.Errorf("the resend gave %+v, %w", got.Items, err)
 		}

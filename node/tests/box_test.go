@@ -18,6 +18,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // box is a control group with little memory.
@@ -150,7 +152,7 @@ func (b boxed) open(connections int, text string) (all []net.Conn) {
 // administrator demands that one gets in, on a connection of its own.
 func (b boxed) administrator(when string) {
 	b.t.Helper()
-	if _, err := nodetest.NewClient(b.t, b.Control, b.CA, b.Token).Nodes(b.t.Context()); err != nil {
+	if _, err := nodetest.NewClient(b.t, b.Control, b.CA, b.Token).List(b.t.Context(), statusapi.ListNodes, wire.None{}); err != nil {
 		b.t.Errorf("no administrator gets in beside %s: %v", when, err)
 	}
 }

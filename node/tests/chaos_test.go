@@ -15,8 +15,12 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // traffic keeps requests running until stop is called, which returns how many
@@ -69,16 +73,16 @@ type writes struct {
 }
 
 // write applies one definition after the other until ctx ends.
-func (w *writes) run(ctx context.Context, api *client.Client) {
+func (w *writes) run(ctx context.Context, admin *client.Client) {
 	for i := 0; throttle(ctx, changePause); i++ {
 		name := fmt.Sprintf("w%05d", i)
-		_, err := api.Apply(context.WithoutCancel(ctx), client.ApplyRequest{Documents: []client.Document{{Name: "w.yaml", Text: channelNamed(name)}}})
-		p, ok := errors.AsType[*client.Problem](err)
+		_, err := admin.Call(context.WithoutCancel(ctx), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "w.yaml", Text: channelNamed(name)}}}))
+		p, ok := errors.AsType[*api.Problem](err)
 		w.mu.Lock()
 		switch {
 		case err == nil:
 			w.acknowledged = append(w.acknowledged, name)
-		case !ok || p.Status != http.StatusServiceUnavailable || p.Code != client.CodeUnavailable:
+		case !ok || p.Status != http.StatusServiceUnavailable || p.Code != api.CodeUnavailable:
 			w.wrong = append(w.wrong, fmt.Sprintf("%s: %v", name, err))
 		case strings.Contains(p.Detail, "nothing was changed"):
 			w.refused = append(w.refused, name)
@@ -127,7 +131,7 @@ func channelNamed(name string) string {
 // check compares what was answered with what is there.
 func (w *writes) check(t *testing.T, api *client.Client) {
 	t.Helper()
-	defs, err := api.AllDefinitions(t.Context(), "channel", client.Query{})
+	defs, err := api.AllDefinitions(t.Context(), definitionapi.ListDefinitionsInput{Kind: "channel"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -247,7 +251,7 @@ func TestMariaDBRestartedInApplies(t *testing.T) {
 	} else {
 		t.Logf("%d requests; %d of %d change sets acknowledged", requests, len(acknowledged), rounds+1)
 	}
-	defs, err := n.API.AllDefinitions(t.Context(), "channel", client.Query{})
+	defs, err := n.API.AllDefinitions(t.Context(), definitionapi.ListDefinitionsInput{Kind: "channel"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -267,15 +271,15 @@ func TestMariaDBRestartedInApplies(t *testing.T) {
 }
 
 // applySet applies many definitions in one change set and returns how long it took.
-func applySet(t *testing.T, api *client.Client, set, size int, acknowledged map[int]bool) time.Duration {
+func applySet(t *testing.T, admin *client.Client, set, size int, acknowledged map[int]bool) time.Duration {
 	t.Helper()
 	var b strings.Builder
 	for i := range size {
 		b.WriteString("---\n" + channelNamed(fmt.Sprintf("set%d-%04d", set, i)))
 	}
 	start := time.Now()
-	_, err := api.Apply(context.Background(), client.ApplyRequest{Documents: []client.Document{{Name: "set.yaml", Text: b.String()}}})
-	p, ok := errors.AsType[*client.Problem](err)
+	_, err := admin.Call(context.Background(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "set.yaml", Text: b.String()}}}))
+	p, ok := errors.AsType[*api.Problem](err)
 	t.Logf("change set %d: %v after %v", set, err, time.Since(start).Round(time.Millisecond))
 	switch {
 	case err == nil:

@@ -11,10 +11,15 @@ import (
 	"time"
 
 	"signalbox.internal/lb"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 var quick = map[string]string{"network": "bench"}
@@ -26,7 +31,7 @@ func TestJoinByToken(t *testing.T) {
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	first.Deploy("hello", helloV1)
 	first.Apply(nodetest.HelloAt("/hi"))
-	token := first.JoinToken(client.CreateJoinToken{})
+	token := first.JoinToken(joinapi.CreateJoinToken{})
 	begun := time.Now()
 	second := nodetest.Join(t, "second", token.Token)
 	t.Logf("joined and ready after %s", time.Since(begun))
@@ -41,7 +46,7 @@ func TestJoinByToken(t *testing.T) {
 		t.Errorf("the second node's link names %q, want its own address and then the other: %q", got, want)
 	}
 	nodetest.Eventually(t, func() error {
-		nodes, err := second.API.Nodes(t.Context())
+		nodes, err := second.API.List(t.Context(), statusapi.ListNodes, wire.None{})
 		if err != nil {
 			return err
 		}
@@ -58,7 +63,7 @@ func TestJoinByToken(t *testing.T) {
 		return nil
 	})
 	nodetest.Eventually(t, func() error {
-		s, err := first.API.Status(t.Context())
+		s, err := first.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err == nil && (s.Nodes.Up != 2 || !s.Level) {
 			err = fmt.Errorf("status is %+v", s)
 		}
@@ -75,7 +80,7 @@ func TestJoinByToken(t *testing.T) {
 func TestDeployIsPreparedEverywhere(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"service_memory": "4MiB"})
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token, map[string]string{"service_memory": "4MiB"})
 	kittest.AwaitMembers(t, first, second)
 	first.Deploy("hello", helloV1)
 	first.Apply(nodetest.HelloAt("/hi"))
@@ -96,8 +101,8 @@ func TestDeployIsPreparedEverywhere(t *testing.T) {
 const ballast = "0123456789".repeat(1000000);
 export const hello = service({ name: "hello.say", handle() { return { text: "new " + ballast.length }; } });
 `
-	req := client.DeployRequest{Packages: []client.Package{client.NewPackage("hello", map[string][]byte{"main.ts": []byte(hungry)})}}
-	_, err := first.API.Deploy(t.Context(), req)
+	req := serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage("hello", map[string][]byte{"main.ts": []byte(hungry)})}}
+	_, err := first.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(req))
 	if err == nil || !strings.Contains(err.Error(), "node second cannot run it") {
 		t.Fatalf("deployed though a node cannot run it: %v", err)
 	}
@@ -106,7 +111,7 @@ export const hello = service({ name: "hello.say", handle() { return { text: "new
 		t.Errorf("the first node switched: %s", res.Body)
 	}
 	req.Force = true
-	if _, err := first.API.Deploy(t.Context(), req); err != nil {
+	if _, err := first.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(req)); err != nil {
 		t.Fatal(err)
 	}
 	if res := first.Do("POST", "/hi", `{"name":"Ala"}`); !strings.Contains(res.Body, "new 10000000") {
@@ -119,7 +124,7 @@ export const hello = service({ name: "hello.say", handle() { return { text: "new
 		if res := second.Do("POST", "/hi", `{"name":"Ala"}`); !strings.Contains(res.Body, "new 10000000") {
 			return fmt.Errorf("the node that is out of rotation does not hand on: %d %.100s", res.Status, res.Body)
 		}
-		nodes, err := first.API.Nodes(t.Context())
+		nodes, err := first.API.List(t.Context(), statusapi.ListNodes, wire.None{})
 		if err != nil {
 			return err
 		}
@@ -133,7 +138,7 @@ export const hello = service({ name: "hello.say", handle() { return { text: "new
 		}
 		return toldByName(t, first)
 	})
-	entries, err := first.API.Audit(t.Context(), client.AuditQuery{Subject: "node/second"})
+	entries, err := first.API.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Subject: "node/second"})
 	if err != nil || len(entries.Items) != 1 || !strings.Contains(entries.Items[0].Detail, "node joined") {
 		t.Errorf("the audit log says of the second node: %+v, %v", entries.Items, err)
 	}
@@ -142,14 +147,14 @@ export const hello = service({ name: "hello.say", handle() { return { text: "new
 // toldByName checks that a node tells what the second one could not put into force.
 func toldByName(t *testing.T, first *nodetest.Node) error {
 	t.Helper()
-	s, err := first.API.Status(t.Context())
+	s, err := first.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 	if err != nil {
 		return err
 	}
 	if s.Problems == 0 {
 		return errors.New("the first node counts no problems")
 	}
-	told, err := first.API.Problems(t.Context())
+	told, err := first.API.List(t.Context(), statusapi.ListProblems, wire.None{})
 	if err != nil {
 		return err
 	}

@@ -9,9 +9,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/joinapi"
 )
 
 // trio starts a cluster of three nodes with a service; each keeps its folder.
@@ -20,7 +20,7 @@ func trio(t *testing.T, settings map[string]string) []*nodetest.Node {
 	first := nodetest.Start(t, nodetest.Options{Settings: settings})
 	first.Deploy("hello", helloV1)
 	first.Apply(helloChannel)
-	token := first.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	token := first.JoinToken(joinapi.CreateJoinToken{Uses: 2}).Token
 	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", token), nodetest.Join(t, "third", token)}
 	kittest.AwaitMembers(t, nodes...)
 	return nodes

@@ -9,7 +9,12 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,12 +27,12 @@ func TestSelectionsSearchContentOnlyWithPermission(t *testing.T) {
 	n.Apply("{kind: monitoring, name: default, spec: {messages: {read_role: developer}}}")
 	c.post("/http", `{"sku":"Z-9","note":"diagnosis"}`)
 	c.publish("open", `{"sku":"Z-9","note":"diagnosis"}`)
-	awaitListed(t, n, client.MessageQuery{Unresolved: true}, 2)
+	awaitListed(t, n, messageapi.MessageQuery{Unresolved: true}, 2)
 
 	const denied = -1
 	count := func(found int, err error) int {
 		t.Helper()
-		if p, ok := errors.AsType[*client.Problem](err); ok && p.Status == http.StatusForbidden {
+		if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusForbidden {
 			return denied
 		}
 		c.must(err)
@@ -42,17 +47,17 @@ func TestSelectionsSearchContentOnlyWithPermission(t *testing.T) {
 		odb.Developer: {all, all}, odb.Admin: {all, all},
 	} {
 		account := "the-" + string(role)
-		_, err := n.API.CreateAccount(ctx, client.CreateAccount{Name: account, Role: role})
+		_, err := n.API.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: account, Role: role}))
 		c.must(err)
-		token, err := n.API.CreateToken(ctx, client.CreateToken{Account: account, NoExpiry: true})
+		token, err := n.API.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: account, NoExpiry: true}))
 		c.must(err)
 		clients[role] = nodetest.NewClient(t, n.Control, n.CA, token.Secret)
 		var listed, planned []int
 		for _, search := range searches {
-			q := client.MessageQuery{Search: search, Unresolved: true}
-			page, err := clients[role].Messages(ctx, q)
+			q := messageapi.MessageQuery{Search: search, Unresolved: true}
+			page, err := clients[role].Call(ctx, messageapi.ListMessages, q)
 			listed = append(listed, count(len(page.Items), err))
-			plan, err := clients[role].Resend(ctx, client.Resend{Query: &q, DryRun: true})
+			plan, err := clients[role].Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: &q, DryRun: true}))
 			planned = append(planned, count(len(plan.Items), err))
 		}
 		if !slices.Equal(listed, want.list) || !slices.Equal(planned, want.resend) {
@@ -60,22 +65,22 @@ func TestSelectionsSearchContentOnlyWithPermission(t *testing.T) {
 		}
 	}
 
-	byContent := &client.MessageQuery{Search: "diagnos"}
+	byContent := &messageapi.MessageQuery{Search: "diagnos"}
 	for _, step := range []struct {
 		role            odb.Role
 		resend, discard int
 	}{{odb.Viewer, denied, denied}, {odb.Support, denied, denied}, {odb.Operator, 0, denied}, {odb.Developer, 2, 2}} {
-		resent, err := clients[step.role].Resend(ctx, client.Resend{Query: byContent})
+		resent, err := clients[step.role].Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: byContent}))
 		if got := count(len(resent.Items), err); got != step.resend {
 			t.Errorf("%s resent %d messages, want %d", step.role, got, step.resend)
 		}
-		discarded, err := clients[step.role].Discard(ctx, client.Discard{Query: byContent})
+		discarded, err := clients[step.role].Call(ctx, messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{Query: byContent}))
 		if got := count(len(discarded.Items), err); got != step.discard {
 			t.Errorf("%s discarded %d messages, want %d", step.role, got, step.discard)
 		}
 	}
 
-	entries, err := n.API.Audit(ctx, client.AuditQuery{Limit: 1000})
+	entries, err := n.API.Call(ctx, auditapi.ListAudit, auditapi.ListAuditInput{Limit: 1000})
 	c.must(err)
 	var audited []string
 	for _, e := range entries.Items {

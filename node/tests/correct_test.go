@@ -14,9 +14,16 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // stockService succeeds only for the article A-1, also in the first row of a table.
@@ -78,17 +85,17 @@ func (c corrections) drop(name, text string) {
 
 func (c corrections) unresolved() string {
 	c.t.Helper()
-	return awaitListed(c.t, c.admin, client.MessageQuery{Unresolved: true}, 1)[0].ID
+	return awaitListed(c.t, c.admin, messageapi.MessageQuery{Unresolved: true}, 1)[0].ID
 }
 
-func (c corrections) send(id, input, outcome string) client.Resent {
+func (c corrections) send(id, input, outcome string) messageapi.Resent {
 	c.t.Helper()
-	return resendOne(c.t, c.admin, client.Resend{IDs: []string{id}, Key: rand.Text(), Input: &input}, outcome)
+	return resendOne(c.t, c.admin, messageapi.Resend{IDs: []string{id}, Key: rand.Text(), Input: &input}, outcome)
 }
 
 func (c corrections) editable(id, want string) {
 	c.t.Helper()
-	if got := resendOne(c.t, c.admin, client.Resend{IDs: []string{id}, DryRun: true, Edit: true}, "waiting").Editable; got == nil || got.Text != want {
+	if got := resendOne(c.t, c.admin, messageapi.Resend{IDs: []string{id}, DryRun: true, Edit: true}, "waiting").Editable; got == nil || got.Text != want {
 		c.t.Fatalf("the editable input is %+v, want %q", got, want)
 	}
 }
@@ -100,12 +107,12 @@ func (c corrections) correct(id, original, wrong, right string) {
 	c.send(id, wrong, "failed")
 	c.editable(id, original)
 	cid := c.send(id, right, "done").CID
-	m := awaitListed(c.t, c.admin, client.MessageQuery{CID: cid}, 1)[0]
-	content, err := c.admin.API.MessageContent(c.t.Context(), m.ID)
+	m := awaitListed(c.t, c.admin, messageapi.MessageQuery{CID: cid}, 1)[0]
+	content, err := c.admin.API.Call(c.t.Context(), messageapi.GetMessageContent, wire.ID{ID: m.ID})
 	if c.must(err); m.CorrectedBy != "local" || content.Original == nil || content.Original.Text != original || content.Corrected.Text != right {
 		c.t.Errorf("the resend is %+v with %+v and %+v", m, content.Original, content.Corrected)
 	}
-	awaitListed(c.t, c.admin, client.MessageQuery{Unresolved: true}, 0)
+	awaitListed(c.t, c.admin, messageapi.MessageQuery{Unresolved: true}, 0)
 	if got := c.send(id, right, "skipped"); !strings.Contains(got.Error, "already resolved") {
 		c.t.Errorf("a second correction got %+v", got)
 	}
@@ -118,14 +125,14 @@ func TestCorrectEverySource(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"network": "bench", "odb": "replicated"}})
 	c := startCorrections(t, n)
-	c.admin = nodetest.Join(t, "second", n.JoinToken(client.CreateJoinToken{}).Token)
+	c.admin = nodetest.Join(t, "second", n.JoinToken(joinapi.CreateJoinToken{}).Token)
 	kittest.AwaitMembers(t, n, c.admin)
 	for _, fail := range []func(){
 		func() { c.post("/http", wrongSKU) },
 		func() { c.post("/async", wrongSKU) },
 		func() { c.publish("open", wrongSKU) },
 		func() {
-			_, err := n.API.RunJob(t.Context(), "nightly", json.RawMessage(wrongSKU))
+			_, err := n.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody("nightly", jobapi.RunJob{Payload: json.RawMessage(wrongSKU)}))
 			c.must(err)
 		},
 	} {
@@ -134,7 +141,7 @@ func TestCorrectEverySource(t *testing.T) {
 	}
 
 	c.post("/http", `{"sku":`)
-	c.correct(awaitListed(t, n, client.MessageQuery{Channel: "http", Outcome: []string{"refused"}}, 1)[0].ID, `{"sku":`, otherSKU, rightSKU)
+	c.correct(awaitListed(t, n, messageapi.MessageQuery{Channel: "http", Outcome: []string{"refused"}}, 1)[0].ID, `{"sku":`, otherSKU, rightSKU)
 	c.drop("a.csv", "sku\nZ-9\n")
 	c.correct(c.unresolved(), `[{"sku":"Z-9"}]`, `[{"sku":"Y-8"}]`, `[{"sku":"A-1"}]`)
 	c.drop("b.csv", "sku\n\"Z-9\n")
@@ -151,7 +158,7 @@ func TestCorrectEverySource(t *testing.T) {
 	}
 
 	testkit.Succeeds(t, func() error {
-		entries, err := c.admin.API.Audit(t.Context(), client.AuditQuery{Limit: 1000})
+		entries, err := c.admin.API.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Limit: 1000})
 		text := fmt.Sprint(entries)
 		if strings.Contains(text, "sku") || strings.Contains(text, "unknown article") {
 			t.Fatalf("the audit log has content: %s", text)
@@ -167,7 +174,7 @@ func TestCorrectEverySource(t *testing.T) {
 // checkAuditedOutcomes checks that the audit log records only the successful corrections as done.
 func (c corrections) checkAuditedOutcomes() {
 	c.t.Helper()
-	entries, err := c.admin.API.Audit(c.t.Context(), client.AuditQuery{Limit: 1000})
+	entries, err := c.admin.API.Call(c.t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Limit: 1000})
 	c.must(err)
 	for _, e := range entries.Items {
 		want := "failed"
@@ -194,13 +201,13 @@ func TestCorrectionLimits(t *testing.T) {
 	} {
 		fail()
 		id := c.unresolved()
-		preview := resendOne(t, n, client.Resend{IDs: []string{id}, DryRun: true, Edit: true}, "skipped")
+		preview := resendOne(t, n, messageapi.Resend{IDs: []string{id}, DryRun: true, Edit: true}, "skipped")
 		if got := c.send(id, rightSKU, "skipped"); preview.Editable != nil || !strings.Contains(got.Error, reason) {
 			t.Errorf("got %+v and %+v, want the reason %q", preview, got, reason)
 		}
-		_, err := n.API.Discard(t.Context(), client.Discard{IDs: []string{id}})
+		_, err := n.API.Call(t.Context(), messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{IDs: []string{id}}))
 		c.must(err)
-		awaitListed(t, n, client.MessageQuery{Unresolved: true}, 0)
+		awaitListed(t, n, messageapi.MessageQuery{Unresolved: true}, 0)
 	}
 
 	c.post("/secret", wrongSKU)
@@ -208,26 +215,26 @@ func TestCorrectionLimits(t *testing.T) {
 	if got := c.send(id, "{\n\"sku\" 1}", "skipped"); !strings.Contains(got.Error, "line 2, column 7") {
 		t.Errorf("invalid JSON got %+v", got)
 	}
-	rejected := func(in client.Resend, by *client.Client, status int) {
+	rejected := func(in messageapi.Resend, by *client.Client, status int) {
 		t.Helper()
-		_, err := by.Resend(t.Context(), in)
-		if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != status {
+		_, err := by.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(in))
+		if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != status {
 			t.Errorf("got %v, want the status %d", err, status)
 		}
 	}
-	rejected(client.Resend{IDs: []string{id}, Input: new(strings.Repeat("1", 256<<10+1))}, n.API, http.StatusUnprocessableEntity)
-	rejected(client.Resend{IDs: []string{id, id}, Input: new(rightSKU)}, n.API, http.StatusUnprocessableEntity)
-	rejected(client.Resend{Query: &client.MessageQuery{}, Input: new(rightSKU)}, n.API, http.StatusUnprocessableEntity)
-	rejected(client.Resend{IDs: []string{id}, Edit: true}, n.API, http.StatusUnprocessableEntity)
+	rejected(messageapi.Resend{IDs: []string{id}, Input: new(strings.Repeat("1", 256<<10+1))}, n.API, http.StatusUnprocessableEntity)
+	rejected(messageapi.Resend{IDs: []string{id, id}, Input: new(rightSKU)}, n.API, http.StatusUnprocessableEntity)
+	rejected(messageapi.Resend{Query: &messageapi.MessageQuery{}, Input: new(rightSKU)}, n.API, http.StatusUnprocessableEntity)
+	rejected(messageapi.Resend{IDs: []string{id}, Edit: true}, n.API, http.StatusUnprocessableEntity)
 
 	n.Apply("{kind: monitoring, name: default, spec: {messages: {read_role: admin}}}")
-	_, err := n.API.CreateAccount(t.Context(), client.CreateAccount{Name: "olga", Role: "operator"})
+	_, err := n.API.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "olga", Role: "operator"}))
 	c.must(err)
-	token, err := n.API.CreateToken(t.Context(), client.CreateToken{Account: "olga", NoExpiry: true})
+	token, err := n.API.Call(t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "olga", NoExpiry: true}))
 	c.must(err)
 	operator := nodetest.NewClient(t, n.Control, n.CA, token.Secret)
-	rejected(client.Resend{IDs: []string{id}, DryRun: true, Edit: true}, operator, http.StatusForbidden)
-	rejected(client.Resend{IDs: []string{id}, Input: new(rightSKU)}, operator, http.StatusForbidden)
+	rejected(messageapi.Resend{IDs: []string{id}, DryRun: true, Edit: true}, operator, http.StatusForbidden)
+	rejected(messageapi.Resend{IDs: []string{id}, Input: new(rightSKU)}, operator, http.StatusForbidden)
 
 	run := func(stdin string, exit int, args ...string) string {
 		t.Helper()
@@ -243,9 +250,9 @@ func TestCorrectionLimits(t *testing.T) {
 	}
 	run("\xff", 2, "messages", "correct", id, "--input", "-")
 	run(otherSKU, 1, "messages", "correct", id, "--input", "-")
-	var results []client.Resent
+	var results []messageapi.Resent
 	c.must(json.Unmarshal([]byte(run(`{"sku":"A-1","iban":"DE02"}`, 0, "messages", "correct", id, "--input", "-", "-o", "json")), &results))
-	awaitListed(t, n, client.MessageQuery{CID: results[0].CID}, 1)
+	awaitListed(t, n, messageapi.MessageQuery{CID: results[0].CID}, 1)
 	if got := run("", 0, "messages", "show", results[0].CID); !strings.Contains(got, "Z-9") || !strings.Contains(got, "A-1") || strings.Contains(got, "DE02") {
 		t.Errorf("got %s; want both inputs, without the redacted field", got)
 	}

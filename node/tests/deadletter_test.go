@@ -16,9 +16,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb/sqliteuri"
 )
 
@@ -78,12 +79,12 @@ func publishOrders(t *testing.T, n *nodetest.Node, from, to int) {
 }
 
 // awaitListed waits until a query, read in small pages, returns so many messages.
-func awaitListed(t *testing.T, n *nodetest.Node, q client.MessageQuery, want int) (all []client.Message) {
+func awaitListed(t *testing.T, n *nodetest.Node, q messageapi.MessageQuery, want int) (all []messageapi.Message) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
 		all, q.Limit = nil, 3
 		for q.After = ""; ; {
-			page, err := n.API.Messages(t.Context(), q)
+			page, err := n.API.Call(t.Context(), messageapi.ListMessages, q)
 			if err != nil {
 				return err
 			}
@@ -99,9 +100,9 @@ func awaitListed(t *testing.T, n *nodetest.Node, q client.MessageQuery, want int
 	return all
 }
 
-func resendOne(t *testing.T, n *nodetest.Node, in client.Resend, outcome string) client.Resent {
+func resendOne(t *testing.T, n *nodetest.Node, in messageapi.Resend, outcome string) messageapi.Resent {
 	t.Helper()
-	out, err := n.API.Resend(t.Context(), in)
+	out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(in))
 	if err != nil || len(out.Items) != 1 || out.Items[0].Outcome != outcome {
 		t.Fatalf("resend %+v: got %+v, %v; want %s", in, out.Items, err, outcome)
 	}
@@ -113,28 +114,28 @@ func TestDeadLetterLifeCycle(t *testing.T) {
 	n := nodetest.Start(t, nodetest.Options{})
 	b := startBilling(t, n, ", messages: {redact: [iban]}")
 	publishOrders(t, n, 0, 7)
-	unresolved, failed := client.MessageQuery{Unresolved: true}, client.MessageQuery{Channel: "billing", Outcome: []string{"failed", "refused"}}
+	unresolved, failed := messageapi.MessageQuery{Unresolved: true}, messageapi.MessageQuery{Channel: "billing", Outcome: []string{"failed", "refused"}}
 	rows := awaitListed(t, n, unresolved, 7)
 	awaitListed(t, n, failed, 7)
 	if m := rows[0]; m.Source != "order-6" || m.Error != "declined 6" || m.State != "failed" || m.Attempts != 1 {
 		t.Errorf("the newest row is %+v", m)
 	}
-	awaitListed(t, n, client.MessageQuery{Unresolved: true, Search: "n=3", Outgoing: "bank"}, 1)
-	awaitListed(t, n, client.MessageQuery{Unresolved: true, Search: "DE02"}, 0)
-	if content, err := n.API.MessageContent(t.Context(), rows[0].ID); err != nil || content.Input == nil || content.Input.Text != `{"n":6}` {
+	awaitListed(t, n, messageapi.MessageQuery{Unresolved: true, Search: "n=3", Outgoing: "bank"}, 1)
+	awaitListed(t, n, messageapi.MessageQuery{Unresolved: true, Search: "DE02"}, 0)
+	if content, err := n.API.Call(t.Context(), messageapi.GetMessageContent, wire.ID{ID: rows[0].ID}); err != nil || content.Input == nil || content.Input.Text != `{"n":6}` {
 		t.Errorf("content: %+v, %v", content.Input, err)
 	}
 
-	first := resendOne(t, n, client.Resend{IDs: []string{rows[0].ID}, Key: "k"}, "refused")
+	first := resendOne(t, n, messageapi.Resend{IDs: []string{rows[0].ID}, Key: "k"}, "refused")
 	b.open.Store(true)
-	if again := resendOne(t, n, client.Resend{IDs: []string{rows[0].ID}, Key: "k"}, "refused"); again.CID != first.CID {
+	if again := resendOne(t, n, messageapi.Resend{IDs: []string{rows[0].ID}, Key: "k"}, "refused"); again.CID != first.CID {
 		t.Errorf("the same key caused another call: %+v, then %+v", first, again)
 	}
-	resendOne(t, n, client.Resend{IDs: []string{rows[0].ID}, DryRun: true}, "waiting")
+	resendOne(t, n, messageapi.Resend{IDs: []string{rows[0].ID}, DryRun: true}, "waiting")
 	awaitListed(t, n, failed, 7)
-	resendOne(t, n, client.Resend{IDs: []string{rows[0].ID}}, "done")
-	resendOne(t, n, client.Resend{IDs: []string{rows[0].ID}}, "skipped")
-	if out, err := n.API.Discard(t.Context(), client.Discard{IDs: []string{rows[1].ID}}); err != nil || out.Items[0].Outcome != "discarded" {
+	resendOne(t, n, messageapi.Resend{IDs: []string{rows[0].ID}}, "done")
+	resendOne(t, n, messageapi.Resend{IDs: []string{rows[0].ID}}, "skipped")
+	if out, err := n.API.Call(t.Context(), messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{IDs: []string{rows[1].ID}})); err != nil || out.Items[0].Outcome != "discarded" {
 		t.Fatalf("discard: %+v, %v", out, err)
 	}
 	awaitListed(t, n, unresolved, 5)
@@ -142,7 +143,7 @@ func TestDeadLetterLifeCycle(t *testing.T) {
 		t.Errorf("the resolved messages are listed as %+v", list[:2])
 	}
 
-	if _, err := n.API.Resend(t.Context(), client.Resend{Query: &unresolved}); err != nil {
+	if _, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: &unresolved})); err != nil {
 		t.Fatal(err)
 	}
 	want := `{"id":"order-6"}{"id":"order-0"}{"id":"order-1"}{"id":"order-2"}{"id":"order-3"}{"id":"order-4"}`
@@ -161,9 +162,9 @@ func TestDeadLettersAreResentOnceFromAnyNode(t *testing.T) {
 	nodes := trio(t, map[string]string{"odb": "replicated", "network": "bench"})
 	b := startBilling(t, nodes[0], ", messages: {keep: none}")
 	publishOrders(t, nodes[0], 0, 10)
-	unresolved := client.MessageQuery{Unresolved: true}
+	unresolved := messageapi.MessageQuery{Unresolved: true}
 	rows := awaitListed(t, nodes[1], unresolved, 10)
-	if trace, err := nodes[2].API.Trace(t.Context(), rows[0].CID); err != nil || len(trace.Messages) == 0 {
+	if trace, err := nodes[2].API.Call(t.Context(), messageapi.GetTrace, messageapi.TraceInput{CID: rows[0].CID}); err != nil || len(trace.Messages) == 0 {
 		t.Errorf("trace: %+v, %v", trace, err)
 	}
 	b.open.Store(true)
@@ -172,7 +173,7 @@ func TestDeadLettersAreResentOnceFromAnyNode(t *testing.T) {
 		var resends errgroup.Group
 		for _, n := range nodes {
 			resends.Go(func() error {
-				_, err := n.API.Resend(t.Context(), client.Resend{Query: &unresolved})
+				_, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: &unresolved}))
 				return err
 			})
 		}
@@ -207,17 +208,17 @@ func TestResendIsNotRepeatedWhileItsDeadLetterRemains(t *testing.T) {
 	nodes := trio(t, map[string]string{"odb": "sqlite:" + path, "network": "bench"})
 	b := startBilling(t, nodes[0], ", messages: {keep: none}")
 	publishOrders(t, nodes[0], 0, 1)
-	unresolved := client.MessageQuery{Unresolved: true}
+	unresolved := messageapi.MessageQuery{Unresolved: true}
 	id := awaitListed(t, nodes[0], unresolved, 1)[0].ID
 	b.onCharge = func() {
 		execSQLite(t, path, "CREATE TRIGGER outage BEFORE DELETE ON odb_dead_letter BEGIN SELECT RAISE(FAIL, 'outage'); END")
 	}
 	b.open.Store(true)
-	if first := resendOne(t, nodes[0], client.Resend{IDs: []string{id}}, "done"); !strings.Contains(first.Warning, "still listed") {
+	if first := resendOne(t, nodes[0], messageapi.Resend{IDs: []string{id}}, "done"); !strings.Contains(first.Warning, "still listed") {
 		t.Errorf("the first resend returned %+v", first)
 	}
 	testkit.Succeeds(t, func() error { // the first node holds the lease whenever it retries the removal
-		if again := resendOne(t, nodes[1], client.Resend{IDs: []string{id}, SkipResolved: true}, "skipped"); again.Delivered.IsZero() {
+		if again := resendOne(t, nodes[1], messageapi.Resend{IDs: []string{id}, SkipResolved: true}, "skipped"); again.Delivered.IsZero() {
 			return fmt.Errorf("the second resend returned %+v", again)
 		}
 		return nil
@@ -237,11 +238,11 @@ func TestDeadLetterOfAnAsynchronousRequest(t *testing.T) {
 	if a := n.Do("POST", "/hook?tenant=acme", `{"n":1}`); a.Status != http.StatusAccepted {
 		t.Fatalf("got %+v", a)
 	}
-	row := awaitListed(t, n, client.MessageQuery{Unresolved: true}, 1)[0]
+	row := awaitListed(t, n, messageapi.MessageQuery{Unresolved: true}, 1)[0]
 	b.open.Store(true)
-	resendOne(t, n, client.Resend{IDs: []string{row.CID}}, "done")
+	resendOne(t, n, messageapi.Resend{IDs: []string{row.CID}}, "done")
 	if got := b.charged(); len(got) != 1 || !strings.Contains(got[0], "acme") {
 		t.Errorf("charged %v, want one charge with the request's query", got)
 	}
-	awaitListed(t, n, client.MessageQuery{Unresolved: true}, 0)
+	awaitListed(t, n, messageapi.MessageQuery{Unresolved: true}, 0)
 }

@@ -8,8 +8,9 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,21 +19,21 @@ func TestTooManyDefinitionsAreRejectedInLittleMemory(t *testing.T) {
 	t.Parallel()
 	b := startBoxed(t, 256<<20, 1024)
 	dir := t.TempDir()
-	var files []client.Document
+	var files []projectapi.Document
 	for part := range 2 { // each file is below the limit
 		var text strings.Builder
 		for i := range odb.MaxDefinitions/2 + 1 {
 			fmt.Fprintf(&text, "---\nkind: job\nname: j%d-%d\nspec: {service: small.echo, interval: 1h}\n", part, i)
 		}
-		file := client.Document{Name: fmt.Sprint(part, ".yaml"), Text: text.String()}
+		file := projectapi.Document{Name: fmt.Sprint(part, ".yaml"), Text: text.String()}
 		if err := os.WriteFile(filepath.Join(dir, file.Name), []byte(file.Text), 0o600); err != nil {
 			t.Fatal(err)
 		}
 		files = append(files, file)
 	}
 	const want = "the input contains more than 150000 definitions"
-	_, planErr := b.API.Plan(t.Context(), client.PlanRequest{Documents: files})
-	_, applyErr := b.API.Apply(t.Context(), client.ApplyRequest{Documents: files})
+	_, planErr := b.API.Call(t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: files}))
+	_, applyErr := b.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: files}))
 	for _, err := range []error{planErr, applyErr} {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want %q", err, want)

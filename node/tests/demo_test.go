@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 func sample(t *testing.T, name string) string {
@@ -70,15 +70,15 @@ func TestDemoTour(t *testing.T) {
 
 func approveDemoPurchase(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	ref := api.WorkflowRunRef{Workflow: "demo.purchases.approve", ID: "PR-1001"}
+	ref := workflowapi.WorkflowRunRef{Workflow: "demo.purchases.approve", ID: "PR-1001"}
 	reaches := func(state string) {
 		testkit.Eventually(t, "the demo's run is "+state, func() bool {
-			run, err := n.API.WorkflowRun(t.Context(), ref.Workflow, ref.ID)
+			run, err := n.API.Call(t.Context(), workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: ref.Workflow, ID: ref.ID})
 			return err == nil && run.State == state
 		})
 	}
 	reaches("waiting")
-	if _, err := n.API.ActOnWorkflowRuns(t.Context(), api.RunSignal, api.WorkflowAction{Runs: []api.WorkflowRunRef{ref}, Signal: "approved"}); err != nil {
+	if _, err := n.API.ActOnWorkflowRuns(t.Context(), workflowapi.RunSignal, workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{ref}, Signal: "approved"}); err != nil {
 		t.Fatal(err)
 	}
 	reaches("done")

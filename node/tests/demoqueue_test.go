@@ -10,8 +10,9 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func TestDemoQueuesOrdersWhileThePartnerIsDown(t *testing.T) {
@@ -28,7 +29,7 @@ func TestDemoQueuesOrdersWhileThePartnerIsDown(t *testing.T) {
 			t.Fatalf("%s to %s: got %+v, want status %d", sample, path, a, status)
 		}
 	}
-	partner, err := n.API.Definition(t.Context(), "outgoing", "demo.partner")
+	partner, err := n.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: "demo.partner"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -39,7 +40,7 @@ func TestDemoQueuesOrdersWhileThePartnerIsDown(t *testing.T) {
 	post("/demo/queue", "order.json", "application/json", http.StatusAccepted)
 	post("/demo/queue", "order-bad.json", "application/json", http.StatusBadRequest)
 	testkit.Eventually(t, "the subscription waits for the partner", func() bool {
-		return slices.ContainsFunc(problemsExceptScheduler(t, n), func(p client.NodeProblem) bool {
+		return slices.ContainsFunc(problemsExceptScheduler(t, n), func(p statusapi.NodeProblem) bool {
 			return p.Name == "demo.orders.queued" && strings.Contains(p.Reason, "demo.partner")
 		})
 	})

@@ -11,18 +11,20 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func runDemoTraffic(t *testing.T, n *nodetest.Node, payload string) {
 	t.Helper()
-	run, err := n.API.RunJob(t.Context(), "demo.traffic", json.RawMessage(payload))
+	run, err := n.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody("demo.traffic", jobapi.RunJob{Payload: json.RawMessage(payload)}))
 	if err != nil {
 		t.Fatal(err)
 	}
 	testkit.Succeeds(t, func() error {
-		r, err := n.API.Run(t.Context(), run.ID)
+		r, err := n.API.Call(t.Context(), jobapi.ShowRun, wire.ID{ID: run.ID})
 		if err == nil && r.State != "done" {
 			return fmt.Errorf("the run is %s: %s", r.State, r.Reason)
 		}
@@ -37,30 +39,30 @@ func TestDemoTraffic(t *testing.T) {
 	t.Parallel()
 	options := nodetest.Options{Dir: filepath.Join(testkit.DataDir(t), "node"), Demo: true}
 	n := nodetest.Start(t, options)
-	messages := func(q client.MessageQuery) []client.Message {
-		list, err := n.API.Messages(t.Context(), q)
+	messages := func(q messageapi.MessageQuery) []messageapi.Message {
+		list, err := n.API.Call(t.Context(), messageapi.ListMessages, q)
 		if err != nil {
 			t.Fatal(err)
 		}
 		return list.Items
 	}
-	if got := messages(client.MessageQuery{Transport: "http"}); len(got) > 0 {
+	if got := messages(messageapi.MessageQuery{Transport: "http"}); len(got) > 0 {
 		t.Fatalf("an untouched demo has the messages %+v", got)
 	}
 
 	runDemoTraffic(t, n, `{"seconds": 3600, "outage": false}`)
 	for _, channel := range []string{"demo.orders.create", "demo.orders.queued", "demo.rates.convert", "demo.orders.list", "demo.secure.whoami"} {
 		testkit.Eventually(t, channel+" handles a message", func() bool {
-			return len(messages(client.MessageQuery{Channel: channel, Outcome: []string{"done", "slow"}})) > 0
+			return len(messages(messageapi.MessageQuery{Channel: channel, Outcome: []string{"done", "slow"}})) > 0
 		})
 	}
 	if err := n.Stop(); err != nil {
 		t.Fatal(err)
 	}
 	n = nodetest.Start(t, options)
-	failed := client.MessageQuery{Service: "demo.returns.create", Unresolved: true}
+	failed := messageapi.MessageQuery{Service: "demo.returns.create", Unresolved: true}
 	testkit.Eventually(t, "a return fails after the restart", func() bool {
-		return slices.ContainsFunc(messages(failed), func(m client.Message) bool { return m.At.After(n.Started) })
+		return slices.ContainsFunc(messages(failed), func(m messageapi.Message) bool { return m.At.After(n.Started) })
 	})
 	runDemoTraffic(t, n, `{"seconds": 0}`)
 
@@ -78,7 +80,7 @@ func TestDemoTraffic(t *testing.T) {
 			ids = append(ids, m.ID)
 		}
 		if len(ids) > 0 {
-			if _, err := n.API.Resend(t.Context(), client.Resend{IDs: ids}); err != nil {
+			if _, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: ids})); err != nil {
 				t.Fatal(err)
 			}
 		}

@@ -12,8 +12,11 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb"
 )
 
@@ -126,8 +129,8 @@ func TestDisconnectDoesNotCancel(t *testing.T) {
 	b.abandon(t, func(ctx context.Context) { _, _ = n.API.Invoke(ctx, "transfer", nil, "") })
 	b.finishes(t, n)
 
-	entry := nodetest.Join(t, "entry", n.JoinToken(client.CreateJoinToken{}).Token)
-	if _, err := entry.API.SetRotation(t.Context(), "entry", odb.Draining); err != nil {
+	entry := nodetest.Join(t, "entry", n.JoinToken(joinapi.CreateJoinToken{}).Token)
+	if _, err := entry.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody("entry", nodeapi.SetRotation{Rotation: odb.Draining})); err != nil {
 		t.Fatal(err)
 	}
 	testkit.Eventually(t, "the drained node forwards requests", func() bool {
@@ -174,7 +177,7 @@ func TestDrainTimeoutFailsCalls(t *testing.T) {
 	if err := n.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	failed, err := nodetest.Start(t, options).API.Messages(t.Context(), client.MessageQuery{Outcome: []string{"failed"}})
+	failed, err := nodetest.Start(t, options).API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Outcome: []string{"failed"}})
 	if err != nil || len(failed.Items) != 2 {
 		t.Fatalf("failed messages: %+v, %v; want both calls", failed.Items, err)
 	}

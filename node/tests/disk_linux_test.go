@@ -14,8 +14,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // ownMounts runs the test in a process that may mount, and whose mounts end with it. It
@@ -45,8 +50,8 @@ func ownMounts(t *testing.T) bool {
 // refusedNoRoom wants a change to be refused with what is the matter with the disk.
 func refusedNoRoom(t *testing.T, n *nodetest.Node, words ...string) {
 	t.Helper()
-	_, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "x.yaml", Text: strings.ReplaceAll(helloChannel, "/hello", "/x")}}})
-	p, ok := errors.AsType[*client.Problem](err)
+	_, err := n.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "x.yaml", Text: strings.ReplaceAll(helloChannel, "/hello", "/x")}}}))
+	p, ok := errors.AsType[*api.Problem](err)
 	if !ok || p.Status != http.StatusServiceUnavailable || p.RetryAfter != 0 {
 		t.Fatalf("a change is answered %v", err)
 	}
@@ -97,7 +102,7 @@ func TestDiskWithoutRoom(t *testing.T) {
 		refusedNoRoom(t, n, filepath.Join(o.Dir, "odb.sqlite"), "tmpfs at "+disk, "bytes of 12.0 MiB free", "free up space")
 		greet(t, n)
 		nodetest.Eventually(t, func() error {
-			problems := slices.DeleteFunc(problemsExceptScheduler(t, n), func(p client.NodeProblem) bool { return p.Kind == "redis" })
+			problems := slices.DeleteFunc(problemsExceptScheduler(t, n), func(p statusapi.NodeProblem) bool { return p.Kind == "redis" })
 			if len(problems) != 1 || !strings.Contains(problems[0].Reason, "free up space") {
 				return fmt.Errorf("problems %+v", problems)
 			}
@@ -105,7 +110,7 @@ func TestDiskWithoutRoom(t *testing.T) {
 		})
 	}
 	full("read-only")
-	if _, err := n.API.History(t.Context(), client.HistoryQuery{}); err != nil {
+	if _, err := n.API.Call(t.Context(), revisionapi.History, revisionapi.HistoryInput{}); err != nil {
 		t.Errorf("what can be read is not: %v", err)
 	}
 	stop()
@@ -129,7 +134,7 @@ func TestDiskWithoutRoom(t *testing.T) {
 	if a := n.Do(http.MethodPost, "/room", `{"name":"Ada"}`); a.Status != http.StatusOK {
 		t.Errorf("on a read-only disk: %d %s", a.Status, a.Body)
 	}
-	if m, err := n.API.Messages(t.Context(), client.MessageQuery{}); err != nil || len(m.Items) == 0 {
+	if m, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{}); err != nil || len(m.Items) == 0 {
 		t.Errorf("on a read-only disk the messages of before cannot be read: %+v, %v", m, err)
 	}
 	if err := syscall.Mount("", disk, "", syscall.MS_REMOUNT, ""); err != nil {
@@ -148,7 +153,7 @@ func goesOnByItself(t *testing.T, n *nodetest.Node, path string) {
 	odbState(t, n, "up")
 	n.Apply(strings.ReplaceAll(helloChannel, "/hello", path))
 	nodetest.Eventually(t, func() error {
-		if s, err := n.API.Status(t.Context()); err != nil || s.Problems != 0 {
+		if s, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{}); err != nil || s.Problems != 0 {
 			return fmt.Errorf("status %+v, %w", s, err)
 		}
 		return nil

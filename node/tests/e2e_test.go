@@ -13,9 +13,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 const helloV1 = nodetest.Hello
@@ -37,12 +40,12 @@ func TestDeployCallRedeploy(t *testing.T) {
 	if a := n.Do(http.MethodPost, "/hello", `{"name":"Ada"}`); a.Body != `{"text":"Good day, Ada"}` {
 		t.Fatalf("after the second deployment: %d %s", a.Status, a.Body)
 	}
-	versions, err := n.API.Versions(t.Context(), "hello.say")
+	versions, err := n.API.List(t.Context(), serviceapi.ListVersions, wire.Name{Name: "hello.say"})
 	if err != nil || len(versions) != 2 {
 		t.Fatalf("versions %v, %v; want 2", versions, err)
 	}
 	old := versions[1].Hash
-	if _, err := n.API.RollbackService(t.Context(), "hello.say", client.RollbackService{Hash: old}); err != nil {
+	if _, err := n.API.Call(t.Context(), serviceapi.RollbackServiceOp, wire.WithNameAndBody("hello.say", serviceapi.RollbackService{Hash: old})); err != nil {
 		t.Fatal(err)
 	}
 	if a := n.Do(http.MethodPost, "/hello", `{"name":"Ada"}`); a.Body != `{"text":"Hello, Ada"}` {
@@ -53,9 +56,9 @@ func TestDeployCallRedeploy(t *testing.T) {
 func TestCompileErrorHasItsPlace(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
-	pkg := client.NewPackage("bad", map[string][]byte{"src/a.ts": []byte("export const x = ;\n")})
-	_, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}})
-	p, ok := errors.AsType[*client.Problem](err)
+	pkg := api.NewPackage("bad", map[string][]byte{"src/a.ts": []byte("export const x = ;\n")})
+	_, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}}))
+	p, ok := errors.AsType[*api.Problem](err)
 	if !ok || p.Status != http.StatusUnprocessableEntity || !strings.Contains(p.Error(), "src/a.ts:1:18") {
 		t.Errorf("got %v", err)
 	}
@@ -279,12 +282,12 @@ spec: {path: /echo, service: signalbox.echo, security: [partner]}
 func TestServiceIsNotRenamed(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
-	def, err := n.API.Definition(t.Context(), "service", "signalbox.echo")
+	def, err := n.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "service", Name: "signalbox.echo"})
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = n.API.RenameDefinition(t.Context(), def, client.RenameDefinition{Name: "other"})
-	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusUnprocessableEntity {
+	_, err = n.API.RenameDefinition(t.Context(), def, definitionapi.RenameDefinition{Name: "other"})
+	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusUnprocessableEntity {
 		t.Errorf("got %v", err)
 	}
 }

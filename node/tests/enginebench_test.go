@@ -16,20 +16,23 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // upWith starts a node process with one package and some definitions.
 func upWith(t *testing.T, binary, code, definitions string) *nodetest.Process {
 	t.Helper()
 	p := nodetest.Up(t, binary, filepath.Join(t.TempDir(), "node"))
-	pkg := client.NewPackage("bench", map[string][]byte{"main.ts": []byte(code)})
-	if _, err := p.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage("bench", map[string][]byte{"main.ts": []byte(code)})
+	if _, err := p.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "bench.yaml", Text: definitions}}}); err != nil {
+	if _, err := p.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "bench.yaml", Text: definitions}}})); err != nil {
 		t.Fatal(err)
 	}
 	return p

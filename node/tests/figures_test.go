@@ -8,8 +8,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/timeseriesapi"
 )
 
 // Every request to three nodes is counted once, although Redis freezes and dies and nodes
@@ -25,7 +26,7 @@ func TestFiguresWithoutRedis(t *testing.T) {
 		"---\nkind: redis\nname: main\nspec: {addresses: ['" + server.Address() + "'], connect_timeout: 2s}\n")
 	join := func(name string) *nodetest.Node {
 		t.Helper()
-		return nodetest.Join(t, name, first.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"control": testkit.Address(t), "gossip": testkit.Address(t)})
+		return nodetest.Join(t, name, first.JoinToken(joinapi.CreateJoinToken{}).Token, map[string]string{"control": testkit.Address(t), "gossip": testkit.Address(t)})
 	}
 	second, third := join("second"), join("third")
 	begun := time.Now().Add(-time.Minute)
@@ -40,7 +41,7 @@ func TestFiguresWithoutRedis(t *testing.T) {
 	counted := func(n *nodetest.Node, scope, name string, want int64) (warning string) {
 		t.Helper()
 		testkit.Succeeds(t, func() error {
-			got, err := n.API.Figures(t.Context(), client.FiguresQuery{Scope: scope, Name: name, From: begun, Points: 10})
+			got, err := n.API.Figures(t.Context(), timeseriesapi.FiguresQuery{Scope: scope, Name: name, From: begun, Points: 10})
 			if err == nil && (got.All.Count != want || got.All.Failed != 0 || got.All.BytesIn == 0) {
 				err = fmt.Errorf("%s %q: want %d requests, got %+v", scope, name, want, got)
 			}

@@ -11,8 +11,13 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/flowapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 const flowServices = `import { service } from "@signalbox/sdk";
@@ -35,10 +40,10 @@ const flowDefinitions = `
 `
 
 // awaitEdges waits until a node reports exactly these edges.
-func awaitEdges(t *testing.T, n *nodetest.Node, want ...string) (flow client.Flow) {
+func awaitEdges(t *testing.T, n *nodetest.Node, want ...string) (flow flowapi.Flow) {
 	t.Helper()
 	nodetest.Eventually(t, func() (err error) {
-		if flow, err = n.API.Flow(t.Context()); err != nil {
+		if flow, err = n.API.Call(t.Context(), flowapi.GetFlow, wire.None{}); err != nil {
 			return err
 		}
 		var got []string
@@ -60,7 +65,7 @@ func awaitEdges(t *testing.T, n *nodetest.Node, want ...string) (flow client.Flo
 	return flow
 }
 
-func flowNames(flow client.Flow, has func(client.FlowNode) bool) string {
+func flowNames(flow flowapi.Flow, has func(flowapi.FlowNode) bool) string {
 	var names []string
 	for _, n := range flow.Nodes {
 		if has(n) {
@@ -76,7 +81,7 @@ func TestFlowMapSumsAllNodes(t *testing.T) {
 	first := nodetest.Start(t, nodetest.Options{})
 	first.Deploy("shop", flowServices)
 	first.Apply(flowDefinitions)
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	for _, n := range []*nodetest.Node{first, second} {
 		for body, want := range map[string]int{`{}`: http.StatusOK, `{"fail":true}`: http.StatusInternalServerError} {
 			if got := n.Do(http.MethodPost, "/order", body, "Content-Type", "application/json"); got.Status != want {
@@ -91,7 +96,7 @@ func TestFlowMapSumsAllNodes(t *testing.T) {
 	if _, err := second.API.Invoke(t.Context(), "route", []byte(`{"to":"typo","times":1}`), ""); err == nil {
 		t.Fatal("a call of an undefined connection succeeded")
 	}
-	if _, err := first.API.RunJob(t.Context(), "nightly", nil); err != nil {
+	if _, err := first.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody("nightly", jobapi.RunJob{})); err != nil {
 		t.Fatal(err)
 	}
 	for _, n := range []*nodetest.Node{first, second} {
@@ -111,12 +116,12 @@ func TestFlowMapSumsAllNodes(t *testing.T) {
 			"topic/orders > channel/archive: definition, 0 calls, 0 failed, 2 waiting",
 			"topic/orders > channel/billing: definition, 2 calls, 0 failed",
 		)
-		for want, has := range map[string]func(client.FlowNode) bool{
-			"outgoing/crm outgoing/typo topic/unheard": func(n client.FlowNode) bool { return n.Undefined },
-			"channel/archive job/nightly":              func(n client.FlowNode) bool { return n.Disabled },
-			"service/signalbox.echo":                   func(n client.FlowNode) bool { return n.BuiltIn },
-			"service/route":                            func(n client.FlowNode) bool { return n.Dynamic && n.Count == 2 && n.Failed == 1 },
-			"outgoing/db":                              func(n client.FlowNode) bool { return n.Count == 517 && n.Failed == 2 && !n.LastCall.IsZero() },
+		for want, has := range map[string]func(flowapi.FlowNode) bool{
+			"outgoing/crm outgoing/typo topic/unheard": func(n flowapi.FlowNode) bool { return n.Undefined },
+			"channel/archive job/nightly":              func(n flowapi.FlowNode) bool { return n.Disabled },
+			"service/signalbox.echo":                   func(n flowapi.FlowNode) bool { return n.BuiltIn },
+			"service/route":                            func(n flowapi.FlowNode) bool { return n.Dynamic && n.Count == 2 && n.Failed == 1 },
+			"outgoing/db":                              func(n flowapi.FlowNode) bool { return n.Count == 517 && n.Failed == 2 && !n.LastCall.IsZero() },
 		} {
 			if got := flowNames(flow, has); got != want {
 				t.Errorf("selected the elements %q, want %q", got, want)
@@ -127,7 +132,7 @@ func TestFlowMapSumsAllNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	nodetest.Eventually(t, func() error {
-		if flow, err := first.API.Flow(t.Context()); err != nil || flow.Coverage.Nodes != 1 || !slices.Equal(flow.Coverage.Missing, []string{"second"}) {
+		if flow, err := first.API.Call(t.Context(), flowapi.GetFlow, wire.None{}); err != nil || flow.Coverage.Nodes != 1 || !slices.Equal(flow.Coverage.Missing, []string{"second"}) {
 			return fmt.Errorf("coverage %+v, %w; want the stopped node to be missing", flow.Coverage, err)
 		}
 		return nil
@@ -150,8 +155,8 @@ def load(ctx, input):
         ctx.publish("prices", input)
     ctx.invoke("signalbox.echo", input)
 `
-	pkg := client.NewPackage("prices", map[string][]byte{"main.py": []byte(code)})
-	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage("prices", map[string][]byte{"main.py": []byte(code)})
+	if _, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(filepath.Join(inbox, "a.json"), []byte("{}"), 0o600); err != nil {
@@ -184,9 +189,9 @@ func TestFlowMapOf500Services(t *testing.T) {
 		n.Do(http.MethodGet, fmt.Sprint("/c", i), "")
 	}
 	start := time.Now()
-	flow, err := n.API.Flow(t.Context())
+	flow, err := n.API.Call(t.Context(), flowapi.GetFlow, wire.None{})
 	testkit.Within(t, "the flow map of 500 services", time.Since(start), 100*time.Millisecond)
-	if err != nil || len(flow.Edges) != 2*services || slices.ContainsFunc(flow.Edges, func(e client.FlowEdge) bool { return e.Count != 1 }) {
+	if err != nil || len(flow.Edges) != 2*services || slices.ContainsFunc(flow.Edges, func(e flowapi.FlowEdge) bool { return e.Count != 1 }) {
 		t.Errorf("%d edges, %v; want %d with one call each", len(flow.Edges), err, 2*services)
 	}
 }

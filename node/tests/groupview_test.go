@@ -9,17 +9,20 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/placementapi"
 )
 
 // whole waits until a node sees a group in which one more may fail.
 func whole(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	nodetest.Eventually(t, func() error {
-		g, err := n.API.ODBGroup(t.Context())
+		g, err := n.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		if err == nil && (!g.Majority || g.Spare != 1 || len(g.Members) != 3) {
 			err = fmt.Errorf("%s sees %+v", n.Name, g)
 		}
@@ -38,8 +41,8 @@ func TestLostMajority(t *testing.T) {
 		whole(t, n)
 	}
 	last := nodes[2]
-	_, err := last.API.RescueODB(t.Context(), client.RescueODB{Node: last.Name})
-	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Code != client.CodeConflict {
+	_, err := last.API.Call(t.Context(), placementapi.RescueODBOp, wire.WithBody(placementapi.RescueODB{Node: last.Name}))
+	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Code != api.CodeConflict {
 		t.Errorf("rescued while there is a majority: %v", err)
 	}
 	serveAll(t, nodes, "/hello")
@@ -65,7 +68,7 @@ func TestLostMajority(t *testing.T) {
 	serveAll(t, nodes[2:], "/hello")
 
 	for _, dry := range []bool{true, false} {
-		done, err := last.API.RescueODB(t.Context(), client.RescueODB{Node: last.Name, DryRun: dry})
+		done, err := last.API.Call(t.Context(), placementapi.RescueODBOp, wire.WithBody(placementapi.RescueODB{Node: last.Name, DryRun: dry}))
 		if err != nil || len(done.Lost) != 2 || len(done.Follow) != 0 || done.Newest.IsZero() || (done.Saved == "") != dry {
 			t.Fatalf("dry %v: %+v, %v", dry, done, err)
 		}
@@ -80,7 +83,7 @@ func TestLostMajority(t *testing.T) {
 	})
 	serveAll(t, []*nodetest.Node{last, back}, "/alone")
 
-	if err := last.API.RemoveNode(t.Context(), back.Name); err != nil {
+	if err := last.API.Do(t.Context(), nodeapi.RemoveNode, wire.Name{Name: back.Name}); err != nil {
 		t.Fatal(err)
 	}
 	if err := back.Ended(testkit.Patience); !errors.Is(err, member.ErrRemoved) {

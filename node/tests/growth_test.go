@@ -11,8 +11,10 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -28,13 +30,13 @@ func cpuTime(tb testing.TB) time.Duration {
 }
 
 // channels returns the documents of n channels, in pieces of at most 5,000.
-func channels(n int) []client.Document {
-	var docs []client.Document
+func channels(n int) []projectapi.Document {
+	var docs []projectapi.Document
 	var b strings.Builder
 	for i := range n {
 		fmt.Fprintf(&b, "---\nkind: channel\nname: ch-%05d\nspec: {method: POST, path: /ch/%05d, service: signalbox.echo, description: \"channel number %d\"}\n", i, i, i)
 		if i%5000 == 4999 || i == n-1 {
-			docs = append(docs, client.Document{Name: fmt.Sprintf("%d.yaml", len(docs)), Text: b.String()})
+			docs = append(docs, projectapi.Document{Name: fmt.Sprintf("%d.yaml", len(docs)), Text: b.String()})
 			b.Reset()
 		}
 	}
@@ -56,14 +58,14 @@ func grow(tb testing.TB, n int) grown {
 		*to = cpuTime(tb) - begun
 	}
 	step("apply", &g.apply, func() error {
-		done, err := node.API.Apply(tb.Context(), client.ApplyRequest{Documents: channels(n)})
+		done, err := node.API.Call(tb.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: channels(n)}))
 		if err == nil && (len(done.Changes) != n || !done.Running) {
 			err = fmt.Errorf("%d changes, running %t", len(done.Changes), done.Running)
 		}
 		return err
 	})
 	step("check", &g.check, func() error {
-		report, err := node.API.CheckODB(tb.Context())
+		report, err := node.API.Call(tb.Context(), placementapi.CheckODB, wire.None{})
 		if err == nil && report.Worst() == odb.FindingFault {
 			err = fmt.Errorf("the check found %+v", report.Findings)
 		}

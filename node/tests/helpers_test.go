@@ -7,19 +7,20 @@ import (
 	"slices"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // problemsExceptScheduler omits the problem that the scheduler reports once the ODB has
 // been unavailable for a few seconds.
-func problemsExceptScheduler(t *testing.T, n *nodetest.Node) []client.NodeProblem {
+func problemsExceptScheduler(t *testing.T, n *nodetest.Node) []statusapi.NodeProblem {
 	t.Helper()
-	problems, err := n.API.Problems(t.Context())
+	problems, err := n.API.List(t.Context(), statusapi.ListProblems, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return slices.DeleteFunc(problems, func(p client.NodeProblem) bool { return p.Kind == "scheduler" })
+	return slices.DeleteFunc(problems, func(p statusapi.NodeProblem) bool { return p.Kind == "scheduler" })
 }
 
 // writeAtomically writes a file so that a watcher never sees it half written.

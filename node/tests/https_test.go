@@ -11,6 +11,8 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 // A definition has the traffic port speak HTTPS, beside HTTP, and a channel can demand a
@@ -64,7 +66,7 @@ spec: {path: /echo, service: signalbox.echo, security: [partners]}
 	if a := n.Do(http.MethodGet, "/signalbox/ping", ""); a.Status != http.StatusOK {
 		t.Errorf("plain HTTP is answered with %d %s", a.Status, a.Body)
 	}
-	all, err := n.API.Certificates(t.Context())
+	all, err := n.API.Call(t.Context(), nodeapi.ListCertificates, wire.None{})
 	if err != nil || len(all.Nodes) != 1 || len(all.Nodes[0].Serves) != 1 || all.Nodes[0].Serves[0].Source != "certificate/box" {
 		t.Errorf("it tells %+v, %v", all.Nodes, err)
 	}

@@ -11,10 +11,13 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb"
 )
 
@@ -50,7 +53,7 @@ func TestUnusableCertificateNeverReopensPlainHTTP(t *testing.T) {
 	awaitAlerts := func(want ...string) {
 		t.Helper()
 		testkit.Succeeds(t, func() error {
-			alerts, err := n.API.Alerts(t.Context())
+			alerts, err := n.API.Call(t.Context(), alertapi.ListAlerts, wire.None{})
 			var got []string
 			for _, a := range alerts.Items {
 				if a.Object == "certificate/shop" {
@@ -64,7 +67,7 @@ func TestUnusableCertificateNeverReopensPlainHTTP(t *testing.T) {
 			return err
 		})
 	}
-	const expiry, unusable = api.ConditionCertificate + " warning", api.ConditionInactive + " critical"
+	const expiry, unusable = healthapi.ConditionCertificate + " warning", healthapi.ConditionInactive + " critical"
 	setCertificate(old.Cert)
 	n.Apply(`
 - {kind: balancer, name: main, spec: {https_only: true}}
@@ -80,7 +83,7 @@ func TestUnusableCertificateNeverReopensPlainHTTP(t *testing.T) {
 	}
 	n = nodetest.Start(t, nodetest.Options{Dir: n.Dir, Settings: settings})
 	expect("after a restart", n, false)
-	joined := nodetest.Join(t, "second", n.JoinToken(client.CreateJoinToken{}).Token)
+	joined := nodetest.Join(t, "second", n.JoinToken(joinapi.CreateJoinToken{}).Token)
 	expect("on a new node", joined, false)
 	kittest.AwaitMembers(t, n, joined)
 	awaitAlerts(expiry+" certificate/shop is not active", unusable)
@@ -89,7 +92,7 @@ func TestUnusableCertificateNeverReopensPlainHTTP(t *testing.T) {
 	testkit.Eventually(t, "both nodes serve HTTPS", func() bool { return servesOver(n, "https") && servesOver(joined, "https") })
 	expect("after the repair", n, true)
 	testkit.Eventually(t, "the certificate has no findings", func() bool { // its alerts resolve later
-		return !slices.ContainsFunc(status(t, n).Health.Findings, func(f api.Finding) bool { return f.Kind == "certificate" })
+		return !slices.ContainsFunc(status(t, n).Health.Findings, func(f healthapi.Finding) bool { return f.Kind == "certificate" })
 	})
 }
 
@@ -124,9 +127,9 @@ func TestPlainHTTPIsNotForwardedToANodeWithACertificate(t *testing.T) {
 	n.Apply(fmt.Sprintf(`
 - {kind: certificate, name: shop, spec: {certificate: %q, key: {ref: "env:SHOP_KEY"}}}
 - {kind: balancer, name: main, spec: {https_only: true}}`, shop.Cert))
-	keyless := nodetest.Join(t, "keyless", n.JoinToken(client.CreateJoinToken{}).Token)
+	keyless := nodetest.Join(t, "keyless", n.JoinToken(joinapi.CreateJoinToken{}).Token)
 	kittest.AwaitMembers(t, n, keyless)
-	if _, err := keyless.API.SetRotation(t.Context(), "keyless", odb.Draining); err != nil {
+	if _, err := keyless.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody("keyless", nodeapi.SetRotation{Rotation: odb.Draining})); err != nil {
 		t.Fatal(err)
 	}
 	if plain, secure := servesOver(keyless, "http"), servesOver(n, "https"); plain || !secure {

@@ -16,7 +16,9 @@ import (
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 const (
@@ -110,9 +112,9 @@ func runBuiltOn(t *testing.T, binary, path, text, definitions string) (took time
 	dir := t.TempDir()
 	definitions += "{kind: outgoing, name: inbox, spec: {type: folder, folder: {root: inbox}}}\n---\n{kind: outgoing, name: out, spec: {type: folder, folder: {root: out}}}"
 	took, peak = streamFileIn(t, binary, dir, path, func(api *client.Client) {
-		_, err := api.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "connections.yaml", Text: definitions}}})
+		_, err := api.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "connections.yaml", Text: definitions}}}))
 		if err == nil {
-			err = api.EditIntegration(t.Context(), "save", integrationapi.SaveRequest{Model: builderModel(t, text)}, new(integrationapi.Saved))
+			err = api.Do(t.Context(), integrationapi.SaveIntegration, wire.WithBody(integrationapi.SaveRequest{Model: builderModel(t, text)}))
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -244,7 +246,8 @@ func TestBuilderPreview(t *testing.T) {
 		in.Model.Targets[0].Fields[0].MaxLength = 20 + i
 		var out integrationapi.Preview
 		start := time.Now()
-		if err := p.API.EditIntegration(t.Context(), "preview", in, &out); err != nil || out.Data == nil || out.Data.Counts.Written != 100 {
+		out, err := p.API.Call(t.Context(), integrationapi.PreviewIntegration, wire.WithBody(in))
+		if err != nil || out.Data == nil || out.Data.Counts.Written != 100 {
 			t.Fatalf("got %+v, %q, %v; want 100 records", out.Data, out.Error, err)
 		}
 		times = append(times, time.Since(start).Round(time.Millisecond))

@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func TestPaceWithBusinessKeys(t *testing.T) {
@@ -19,7 +20,7 @@ func TestPaceWithBusinessKeys(t *testing.T) {
 	var ratios []float64
 	for range 11 {
 		plain, keyed := postRate(t, p.Traffic, "/plain", order, time.Second), postRate(t, p.Traffic, "/keyed", order, time.Second)
-		found, err := p.API.Timeline(t.Context(), "order=ORD-17") // also flushes the log
+		found, err := p.API.Call(t.Context(), messageapi.MessageTimeline, messageapi.MessageTimelineInput{Key: "order=ORD-17"}) // also flushes the log
 		if err != nil || len(found.Messages) == 0 || found.Scope.Lost > 0 {
 			t.Fatalf("got %d messages in %+v: %v", len(found.Messages), found.Scope, err)
 		}

@@ -11,9 +11,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -49,7 +53,7 @@ func startShop(t *testing.T, n *nodetest.Node, settings string) *acquirer {
 - {kind: channel, name: orders, spec: {method: POST, path: /orders, service: accept%s}}
 - {kind: channel, name: shipments, spec: {transport: topic, topic: {name: shipments}, service: ship}}`, url, settings))
 	testkit.Succeeds(t, func() error { // the members must have announced their features
-		_, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: definitions})
+		_, err := n.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: definitions}))
 		return err
 	})
 	return carrier
@@ -60,7 +64,7 @@ func wantTimeline(t *testing.T, n *nodetest.Node, key string, want ...string) {
 	t.Helper()
 	slices.Sort(want)
 	testkit.Succeeds(t, func() error {
-		found, err := n.API.Timeline(t.Context(), key)
+		found, err := n.API.Call(t.Context(), messageapi.MessageTimeline, messageapi.MessageTimelineInput{Key: key})
 		var got []string
 		for _, m := range found.Messages {
 			got = append(got, m.Service+" "+m.State)
@@ -85,13 +89,13 @@ func TestBusinessKeysAndSamplingAcrossNodes(t *testing.T) {
 		return second.Do("POST", "/orders", `{"number":4711,"invoice":"I-1"}`).Status == http.StatusOK
 	})
 	wantTimeline(t, third, "4711", "accept done", "shipments", "ship failed", "carrier POST /ship/4711 402")
-	if letters := awaitListed(t, third, client.MessageQuery{Key: "invoice=I-1", Unresolved: true}, 1); letters[0].DeadLetter == "" || len(letters[0].Keys) != 2 {
+	if letters := awaitListed(t, third, messageapi.MessageQuery{Key: "invoice=I-1", Unresolved: true}, 1); letters[0].DeadLetter == "" || len(letters[0].Keys) != 2 {
 		t.Errorf("got %+v, want a dead letter with both keys", letters[0])
 	}
 
 	carrier.open.Store(true)
 	for key, want := range map[string]int{"4712": 0, "order=4711": 1} {
-		if sent, err := third.API.Resend(ctx, client.Resend{Query: &client.MessageQuery{Key: key}}); err != nil || len(sent.Items) != want {
+		if sent, err := third.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: &messageapi.MessageQuery{Key: key}})); err != nil || len(sent.Items) != want {
 			t.Fatalf("resend %s: got %+v, %v", key, sent, err)
 		}
 	}
@@ -102,7 +106,7 @@ func TestBusinessKeysAndSamplingAcrossNodes(t *testing.T) {
 	if err := third.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	if found, err := first.API.Timeline(ctx, "4711"); err != nil || !slices.Contains(found.Coverage.Missing, third.Name) {
+	if found, err := first.API.Call(ctx, messageapi.MessageTimeline, messageapi.MessageTimelineInput{Key: "4711"}); err != nil || !slices.Contains(found.Coverage.Missing, third.Name) {
 		t.Errorf("got %+v, %v; want %s to be missing", found.Coverage, err, third.Name)
 	}
 }
@@ -114,7 +118,7 @@ func TestBusinessKeysOfFilesSurviveKeyRotation(t *testing.T) {
 	n := nodetest.Start(t, nodetest.Options{Dir: dir})
 	startShop(t, n, ", async: true, track: {order: number}").open.Store(true)
 	for track, want := range map[string]string{`{"a b": x}`: "invalid key name", "{a: x..y}": "separated by dots"} {
-		wantResult(t, want)(n.API.Plan(ctx, client.PlanRequest{Documents: documentsOf("- {kind: channel, name: c, spec: {path: /c, service: ship, track: " + track + "}}")}))
+		wantResult(t, want)(n.API.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: documentsOf("- {kind: channel, name: c, spec: {path: /c, service: ship, track: " + track + "}}")})))
 	}
 	n.Apply(`
 - {kind: outgoing, name: folder, spec: {type: folder, folder: {root: shop}}}
@@ -132,15 +136,18 @@ func TestBusinessKeysOfFilesSurviveKeyRotation(t *testing.T) {
 		wantTimeline(t, n, "B1", " done", "orders", "accept done", "shipments", "ship done", "carrier POST /ship/B1 200")
 	}
 	check()
-	if batch := awaitListed(t, n, client.MessageQuery{Key: "A1", Channel: "files"}, 1)[0]; !batch.Batch {
+	if batch := awaitListed(t, n, messageapi.MessageQuery{Key: "A1", Channel: "files"}, 1)[0]; !batch.Batch {
 		t.Errorf("got %+v, want a batch", batch)
 	}
-	awaitListed(t, n, client.MessageQuery{Channel: "files"}, 1)
+	awaitListed(t, n, messageapi.MessageQuery{Channel: "files"}, 1)
 
-	if _, err := n.API.RotateKeys(ctx, client.RotateKeys{}); err != nil {
+	if _, err := n.API.Call(ctx, keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{})); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Succeeds(t, func() error { _, err := n.API.ForgetKeys(ctx, client.ForgetKeys{}); return err })
+	testkit.Succeeds(t, func() error {
+		_, err := n.API.Call(ctx, keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{}))
+		return err
+	})
 	if err := n.Stop(); err != nil {
 		t.Fatal(err)
 	}
@@ -182,12 +189,12 @@ func wantWholeTraces(t *testing.T, nodes []*nodetest.Node) {
 - {kind: channel, name: plain, spec: {method: POST, path: /plain, service: accept}}
 - {kind: channel, name: probe, spec: {method: POST, path: /probe, service: accept}}`)
 	testkit.Succeeds(t, func() error {
-		_, err := nodes[1].API.SetRotation(t.Context(), nodes[1].Name, odb.Maintenance)
+		_, err := nodes[1].API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody(nodes[1].Name, nodeapi.SetRotation{Rotation: odb.Maintenance}))
 		return err
 	})
 	entry := nodes[1]
 	testkit.Eventually(t, "the node forwards requests", func() bool {
-		found, _ := entry.API.Trace(t.Context(), entry.Do("POST", "/probe", `{"number":0}`).Header.Get("X-Correlation-Id"))
+		found, _ := entry.API.Call(t.Context(), messageapi.GetTrace, messageapi.TraceInput{CID: entry.Do("POST", "/probe", `{"number":0}`).Header.Get("X-Correlation-Id")})
 		return len(found.Messages) > 0 && found.Messages[0].Outcome == "done" && found.Messages[0].Node != entry.Name
 	})
 	const orders = 60
@@ -206,8 +213,8 @@ func wantWholeTraces(t *testing.T, nodes []*nodetest.Node) {
 	stored := 0
 	for i := range orders {
 		testkit.Succeeds(t, func() error { // deliveries run concurrently, so one can finish after the last order's
-			found, err := nodes[0].API.Trace(t.Context(), cid(i))
-			hop := slices.ContainsFunc(found.Spans, func(s client.Span) bool { return s.Kind == "hop" })
+			found, err := nodes[0].API.Call(t.Context(), messageapi.GetTrace, messageapi.TraceInput{CID: cid(i)})
+			hop := slices.ContainsFunc(found.Spans, func(s messageapi.Span) bool { return s.Kind == "hop" })
 			if whole := len(found.Messages) == 2 && hop; err != nil || !whole && len(found.Spans) > 0 {
 				return fmt.Errorf("%s has the messages %+v, and a hop: %v: %w", cid(i), found.Messages, hop, err)
 			}

@@ -13,9 +13,14 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 func TestMain(m *testing.M) {
@@ -76,7 +81,7 @@ func killInApplies(t *testing.T, dir string, kills int) {
 
 // applyPair makes an outgoing and a channel in one change set; false when the
 // node went away. The channel cannot be there without what it refers to.
-func applyPair(t *testing.T, api *client.Client, i int) bool {
+func applyPair(t *testing.T, admin *client.Client, i int) bool {
 	t.Helper()
 	yaml := fmt.Sprintf(`kind: security
 name: key%04d
@@ -86,8 +91,8 @@ kind: channel
 name: ch%04d
 spec: {method: GET, path: /ch/%04d, service: signalbox.echo, security: [key%04d]}
 `, i, i, i, i, i)
-	_, err := api.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "pair.yaml", Text: yaml}}})
-	if p, ok := errors.AsType[*client.Problem](err); ok {
+	_, err := admin.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "pair.yaml", Text: yaml}}}))
+	if p, ok := errors.AsType[*api.Problem](err); ok {
 		t.Fatalf("apply %d: %v", i, p)
 	}
 	return err == nil
@@ -98,7 +103,7 @@ func checkPairs(t *testing.T, api *client.Client, acknowledged map[int]bool, app
 	ctx := context.Background()
 	have := map[string]bool{}
 	for _, kind := range []string{"security", "channel"} {
-		defs, err := api.AllDefinitions(ctx, kind, client.Query{})
+		defs, err := api.AllDefinitions(ctx, definitionapi.ListDefinitionsInput{Kind: kind})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -116,8 +121,8 @@ func checkPairs(t *testing.T, api *client.Client, acknowledged map[int]bool, app
 		}
 	}
 	want := int64(0)
-	for before := int64(0); ; {
-		l, err := api.History(ctx, client.HistoryQuery{Limit: 500, Before: before})
+	for q := (revisionapi.HistoryInput{Limit: 500}); ; {
+		l, err := api.Call(ctx, revisionapi.History, q)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -126,7 +131,7 @@ func checkPairs(t *testing.T, api *client.Client, acknowledged map[int]bool, app
 				t.Fatalf("after revision %d comes %d", want+1, r.Revision)
 			}
 			want = r.Revision - 1
-			before = r.Revision
+			q.Before = &r.Revision
 		}
 		if len(l.Items) == 0 {
 			break

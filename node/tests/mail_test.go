@@ -9,9 +9,10 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector/mail"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 const pythonForwarder = `
@@ -53,9 +54,9 @@ name: scans
 spec: {transport: imap, connection: mailbox, service: scans.forward}
 `, server.Port, mailbox.Server.Port, mailbox.Server.Password))
 
-	var failed client.Message
+	var failed messageapi.Message
 	testkit.Succeeds(t, func() error {
-		page, err := n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
+		page, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true})
 		if moved, _ := mailbox.Count("Failed"); err != nil || len(page.Items) != 1 || moved != 1 {
 			return fmt.Errorf("%d moved; unresolved: %+v; %w", moved, page.Items, err)
 		}
@@ -68,7 +69,7 @@ spec: {transport: imap, connection: mailbox, service: scans.forward}
 	if err := deployPython(t.Context(), n.API, "scans", fmt.Sprintf(pythonForwarder, "False")); err != nil {
 		t.Fatal(err)
 	}
-	result, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}, Key: "first"})
+	result, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{failed.ID}, Key: "first"}))
 	if err != nil || len(server.Received()) != 1 {
 		t.Fatalf("the resend returned %+v, %v", result, err)
 	}

@@ -9,8 +9,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 const relayPy = `from signalbox import ServiceError, service
@@ -62,7 +64,7 @@ func TestMessagesWaitForAnHTTPPartner(t *testing.T) {
 	n.Apply("kind: channel\nname: relay\nspec: {transport: topic, topic: {name: relay}, service: relay.outer, attempts: 1}")
 	publish := func(path string) {
 		t.Helper()
-		if _, err := n.API.Publish(t.Context(), "relay", client.Publish{Body: fmt.Appendf(nil, "%q", path)}); err != nil {
+		if _, err := n.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("relay", topicapi.Publish{Body: fmt.Appendf(nil, "%q", path)})); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -80,7 +82,7 @@ func TestMessagesWaitForAnHTTPPartner(t *testing.T) {
 		}
 		publish("/orders")
 		testkit.Succeeds(t, func() error {
-			status, err := n.API.Status(t.Context())
+			status, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 			if idle := fmt.Sprint(status.ChannelsIdle); err != nil || !strings.Contains(idle, "the outgoing connection partner is down") {
 				return fmt.Errorf("%s: the idle channels are %s: %w", name, idle, err)
 			}

@@ -17,6 +17,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/supportapi"
 )
 
 // measured has something of all that is counted.
@@ -149,7 +150,7 @@ export const say = service({
 `)
 	_, _ = n.API.Invoke(t.Context(), "talk.say", json.RawMessage(`{"card":"hush-content-6"}`), "")
 	n.Do(http.MethodPost, "/c?api_key=hush-query-7", `{}`, "Authorization", "Bearer hush-header-8")
-	text, err := n.API.Support(t.Context())
+	text, err := n.API.Fetch(t.Context(), supportapi.Support, supportapi.BundleInput{})
 	if err != nil {
 		t.Fatal(err)
 	}

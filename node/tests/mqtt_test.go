@@ -17,10 +17,15 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/sourcetest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 const sensorCount = 5
@@ -181,17 +186,17 @@ func startReadingsFleet(t *testing.T, config nodetest.FleetConfig, brokerPort, a
 	fleet := nodetest.NewFleet(t, config)
 	first := fleet.Boxes[0].API
 	testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {
-		group, err := first.ODBGroup(t.Context())
+		group, err := first.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		return config.ODB != "replicated" || err == nil && group.Spare > 0
 	})
 	file := func(name string) string { return page(t, "docs/guides/mqtt.md", "cat > "+name+" <<'END'\n", "END\n") }
-	code := client.NewPackage("readings", map[string][]byte{"main.ts": []byte(file("uplink.ts"))})
-	if _, err := first.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{code}}); err != nil {
+	code := api.NewPackage("readings", map[string][]byte{"main.ts": []byte(file("uplink.ts"))})
+	if _, err := first.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{code}})); err != nil {
 		t.Fatal(err)
 	}
 	connection, _, _ := strings.Cut(file("sensors.yaml"), "---")
 	yaml := strings.NewReplacer("1883", strconv.Itoa(brokerPort), "8080", strconv.Itoa(apiPort)).Replace(connection + "---\n" + file("readings.yaml"))
-	if _, err := first.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "readings.yaml", Text: yaml}}}); err != nil {
+	if _, err := first.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "readings.yaml", Text: yaml}}})); err != nil {
 		t.Fatal(err)
 	}
 	return fleet
@@ -240,7 +245,7 @@ func TestReadingsSurviveOutageAndNodeLoss(t *testing.T) {
 
 	received, duplicates := api.counts()
 	t.Logf("%d readings, %d duplicates; %d waited, and were delivered %s after the API returned", received, duplicates, waiting, caughtUp.Round(time.Second))
-	failed, err := fleet.Boxes[(victim.Index+1)%3].API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
+	failed, err := fleet.Boxes[(victim.Index+1)%3].API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true})
 	if err != nil || len(failed.Items) > 0 {
 		t.Errorf("unresolved messages: %+v, %v", failed.Items, err)
 	}

@@ -17,9 +17,10 @@ import (
 	"github.com/go-jose/go-jose/v4/jwt"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/joinapi"
 )
 
 // provider is an OAuth 2 provider with an API. It rotates refresh tokens, and revokes the grant
@@ -111,7 +112,7 @@ func TestOAuthClientCredentials(t *testing.T) {
 	n := nodetest.Start(t, nodetest.Options{Log: log})
 	n.Apply(shopDefinitions(url, "not-the-secret", ""))
 	n.Deploy("shop", shopService)
-	ping, err := n.API.Ping(t.Context(), "shop")
+	ping, err := n.API.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "shop"})
 	if err != nil || !strings.Contains(ping.Error, "login failed") || !strings.Contains(ping.Error, "invalid_client") {
 		t.Fatalf("ping with a wrong secret: %+v, %v", ping, err)
 	}
@@ -146,7 +147,7 @@ func TestOAuthRefreshTokenIsSharedByTheCluster(t *testing.T) {
 		p.want(t, 1+round, 3+15*round)
 	}
 
-	late := nodetest.Join(t, "late", nodes[0].JoinToken(client.CreateJoinToken{}).Token)
+	late := nodetest.Join(t, "late", nodes[0].JoinToken(joinapi.CreateJoinToken{}).Token)
 	p.revokeAccess()
 	testkit.Succeeds(t, func() error {
 		_, err := late.API.Invoke(t.Context(), "shop.post", json.RawMessage("{}"), "")
@@ -201,7 +202,7 @@ func TestHTTPProxy(t *testing.T) {
 	} {
 		n.Apply(fmt.Sprintf("kind: outgoing\nname: shop\nspec: {url: %q, allow: [%s], tls: {skip_verify: true}, proxy: {url: %q, username: user, password: %s}}",
 			c.url, c.allow, proxy, c.password))
-		ping, err := n.API.Ping(t.Context(), "shop")
+		ping, err := n.API.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "shop"})
 		if err != nil || ping.OK != (c.want == "") || !strings.Contains(ping.Error, c.want) {
 			t.Errorf("%s: got %+v, %v; want %q", name, ping, err, c.want)
 		}

@@ -18,8 +18,14 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // busy is a node under traffic and changes, all of which have to go well.
@@ -79,8 +85,8 @@ func applyDespiteStalls(t *testing.T, n *nodetest.Node, yaml string) error {
 	stalled := false // the node then rejects changes at once until it has found the ODB again
 	for deadline := time.Now().Add(testkit.Patience); ; {
 		began := time.Now()
-		_, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "a.yaml", Text: yaml}}})
-		p, _ := errors.AsType[*client.Problem](err)
+		_, err := n.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "a.yaml", Text: yaml}}}))
+		p, _ := errors.AsType[*api.Problem](err)
 		stalled = stalled || time.Since(began) >= time.Second
 		if p == nil || p.Status != http.StatusServiceUnavailable || !stalled || time.Now().After(deadline) {
 			return err
@@ -113,7 +119,7 @@ func (b *busy) end(t *testing.T) {
 	}
 	for i := range b.writes.Load() {
 		name := fmt.Sprintf("%s-%d", b.prefix, i+1)
-		if _, err := b.API.Definition(t.Context(), "channel", name); err != nil {
+		if _, err := b.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: name}); err != nil {
 			t.Errorf("%s was acknowledged: %v", name, err)
 		}
 	}
@@ -125,7 +131,7 @@ func moveODB(t *testing.T, n *nodetest.Node, kind, dsn, prefix string) {
 	b := makeBusy(t, n, prefix)
 	b.more(t)
 	var phases []string
-	done, err := n.API.CopyODB(t.Context(), dsn, func(s client.CopyStep) { phases = append(phases, s.Phase) })
+	done, err := n.API.CopyODB(t.Context(), dsn, func(s placementapi.CopyStep) { phases = append(phases, s.Phase) })
 	if err != nil {
 		b.stop()
 		t.Fatal(err)
@@ -135,11 +141,11 @@ func moveODB(t *testing.T, n *nodetest.Node, kind, dsn, prefix string) {
 	}
 	b.more(t)
 	b.end(t)
-	s, err := n.API.Status(t.Context())
+	s, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 	if err != nil || s.ODB.Kind != kind || s.ODB.State != "up" || !s.Level {
 		t.Errorf("status: %+v, %v", s, err)
 	}
-	report, err := n.API.CheckODB(t.Context())
+	report, err := n.API.Call(t.Context(), placementapi.CheckODB, wire.None{})
 	if err != nil || report.Worst() == "fault" || report.Kind != kind {
 		t.Errorf("check: %+v, %v", report, err)
 	}
@@ -180,7 +186,7 @@ func TestCopyODBLive(t *testing.T) {
 		"not a server": {"mysql://me:planted-secret@" + strings.TrimPrefix(n.Traffic, "http://") + "/x?connect_timeout=2", "cannot be opened", http.StatusUnprocessableEntity},
 	} {
 		_, err := n.API.CopyODB(t.Context(), test.dsn, nil)
-		p, ok := errors.AsType[*client.Problem](err)
+		p, ok := errors.AsType[*api.Problem](err)
 		if !ok || p.Status != test.status || !strings.Contains(p.Error(), test.want) || strings.Contains(p.Error(), "planted") {
 			t.Errorf("%s: %+v, %v", name, p, err)
 		}
@@ -237,7 +243,7 @@ func TestOldAddressIsFollowed(t *testing.T) {
 			t.Fatal(err)
 		}
 		n = nodetest.Start(t, o)
-		s, err := n.API.Status(t.Context())
+		s, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err != nil || s.ODB.Where != filepath.Join(dir, "third") || !bytes.Equal(before, export(t, n)) {
 			t.Errorf("without %q: %+v, %v", gone, s, err)
 		}
@@ -260,7 +266,7 @@ func TestCopyODBAround(t *testing.T) {
 	n.Apply(helloChannel)
 	state := func() string {
 		s, err := n.API.State(t.Context(), 5)
-		h, herr := n.API.History(t.Context(), client.HistoryQuery{Before: 6, Diff: true})
+		h, herr := n.API.Call(t.Context(), revisionapi.History, revisionapi.HistoryInput{Before: new(int64(6)), Diff: true})
 		if err != nil || herr != nil {
 			t.Fatal(err, herr)
 		}

@@ -17,9 +17,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/stateapi"
 )
 
 // onceWork maps the body of failing ctx.once work to whether it may run again.
@@ -132,7 +133,7 @@ func oncePartner(t *testing.T) string {
 func invoked(t *testing.T, n *nodetest.Node, service, input string) string {
 	t.Helper()
 	a, err := n.API.Invoke(t.Context(), service, json.RawMessage(input), "")
-	if p, ok := errors.AsType[*client.Problem](err); ok {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
 		return p.Code
 	}
 	if err != nil {
@@ -175,7 +176,7 @@ func TestOnceWithConnections(t *testing.T) {
 	want("once.deep", "", "once.no_answer")
 
 	want("once.expiring", "", "null")
-	if v, err := n.API.KeyValue(t.Context(), "s"); err != nil || string(v.Value) != "2" || v.Expires.IsZero() {
+	if v, err := n.API.Call(t.Context(), stateapi.ShowKeyValue, stateapi.Key{Key: "s"}); err != nil || string(v.Value) != "2" || v.Expires.IsZero() {
 		t.Errorf("after kv.update the key is %+v, %v", v, err)
 	}
 	code, err := os.ReadFile(filepath.Join("..", "internal", "runtime", "engine", "quickjs", "testdata", "state", "src", "index.ts"))

@@ -17,9 +17,14 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -58,9 +63,9 @@ func control(t *testing.T, n *nodetest.Node, token, method, path, body string) (
 	return res.StatusCode, res.Header, string(text)
 }
 
-func status(t *testing.T, n *nodetest.Node) client.Status {
+func status(t *testing.T, n *nodetest.Node) statusapi.Status {
 	t.Helper()
-	s, err := n.API.Status(t.Context())
+	s, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -68,11 +73,11 @@ func status(t *testing.T, n *nodetest.Node) client.Status {
 }
 
 // odbState waits until the node says that its ODB is in a state.
-func odbState(t *testing.T, n *nodetest.Node, state string) client.Status {
+func odbState(t *testing.T, n *nodetest.Node, state string) statusapi.Status {
 	t.Helper()
-	var s client.Status
+	var s statusapi.Status
 	nodetest.Eventually(t, func() (err error) {
-		if s, err = n.API.Status(t.Context()); err == nil && s.ODB.State != state {
+		if s, err = n.API.Call(t.Context(), statusapi.GetStatus, wire.None{}); err == nil && s.ODB.State != state {
 			err = fmt.Errorf("the ODB is %+v, want %s", s.ODB, state)
 		}
 		return err
@@ -93,16 +98,16 @@ func TestStartWithoutODB(t *testing.T) {
 	n := nodetest.Start(t, o)
 	n.Deploy("hello", helloV1)
 	n.Apply(helloChannel + "---\nkind: security\nname: planted\nspec: {type: apikey, key: " + plantedKey + "}\n")
-	if _, err := n.API.CreateAccount(t.Context(), client.CreateAccount{Name: "vera", Role: odb.Viewer, Password: "correct horse battery"}); err != nil {
+	if _, err := n.API.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "vera", Role: odb.Viewer, Password: "correct horse battery"})); err != nil {
 		t.Fatal(err)
 	}
-	viewer, err := n.API.CreateToken(t.Context(), client.CreateToken{Account: "vera", NoExpiry: true})
+	viewer, err := n.API.Call(t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "vera", NoExpiry: true}))
 	if err != nil {
 		t.Fatal(err)
 	}
-	revoked, err := n.API.CreateToken(t.Context(), client.CreateToken{Account: "vera", NoExpiry: true})
+	revoked, err := n.API.Call(t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "vera", NoExpiry: true}))
 	if err == nil {
-		err = n.API.DeleteToken(t.Context(), revoked.ID)
+		err = n.API.Do(t.Context(), accessapi.DeleteToken, wire.ID{ID: revoked.ID})
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -139,7 +144,7 @@ func TestStartWithoutODB(t *testing.T) {
 	}
 
 	s.Start()
-	n.API.Plan(t.Context(), client.PlanRequest{}) //nolint:errcheck // somebody wants the ODB
+	n.API.Call(t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{})) //nolint:errcheck // somebody wants the ODB
 	if got := odbState(t, n, "up"); got.Revision != revision || !got.Level {
 		t.Errorf("when the ODB is there: %+v", got)
 	}
@@ -172,11 +177,11 @@ func readsWithoutODB(t *testing.T, n *nodetest.Node, token string, revision int6
 	}
 	for _, path := range []string{"history", "diff?from=1", "state?revision=1", "services/hello.say/versions"} {
 		code, header, body := control(t, n, token, http.MethodGet, "/api/v1/"+path, "")
-		var p client.Problem
+		var p api.Problem
 		if err := json.Unmarshal([]byte(body), &p); err != nil {
 			t.Error(err)
 		}
-		if code != http.StatusServiceUnavailable || p.Code != client.CodeUnavailable || !strings.Contains(p.Detail, "requires the ODB, which has been unavailable since 20") || header.Get("X-Stale-Revision") != "" {
+		if code != http.StatusServiceUnavailable || p.Code != api.CodeUnavailable || !strings.Contains(p.Detail, "requires the ODB, which has been unavailable since 20") || header.Get("X-Stale-Revision") != "" {
 			t.Errorf("GET %s: %d %s", path, code, body)
 		}
 	}
@@ -286,8 +291,8 @@ func mustRename(t *testing.T, from, to string) {
 // refusedBehind wants a write to be refused because the ODB is behind.
 func refusedBehind(t *testing.T, n *nodetest.Node, why string) {
 	t.Helper()
-	_, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "x.yaml", Text: strings.ReplaceAll(helloChannel, "/hello", "/x")}}})
-	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusServiceUnavailable || !strings.Contains(p.Detail, why) {
+	_, err := n.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "x.yaml", Text: strings.ReplaceAll(helloChannel, "/hello", "/x")}}}))
+	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusServiceUnavailable || !strings.Contains(p.Detail, why) {
 		t.Errorf("a change is answered %v, want 503 because of %q", err, why)
 	}
 }
@@ -357,14 +362,14 @@ func TestOlderODB(t *testing.T) {
 	mustRename(t, file, file+".old")
 	mustRename(t, file+".new", file)
 	odbState(t, n, "up")
-	if _, err := n.API.AcceptODB(t.Context()); err == nil {
+	if _, err := n.API.Call(t.Context(), placementapi.AcceptODB, wire.None{}); err == nil {
 		t.Error("an ODB that is not behind was accepted")
 	}
 	// And the old one again, which is accepted.
 	mustRename(t, file, file+".new")
 	mustRename(t, file+".old", file)
 	odbState(t, n, "behind")
-	got, err := n.API.AcceptODB(t.Context())
+	got, err := n.API.Call(t.Context(), placementapi.AcceptODB, wire.None{})
 	if err != nil || got.Was != revision || got.Revision != before {
 		t.Fatalf("accepted: %+v, %v", got, err)
 	}
@@ -395,7 +400,7 @@ func TestAcceptEmptyODB(t *testing.T) {
 		t.Fatal(err)
 	}
 	localToken(t, n)
-	if got, err := n.API.AcceptODB(t.Context()); err != nil || got.Revision != 1 { // of the compiled-in services
+	if got, err := n.API.Call(t.Context(), placementapi.AcceptODB, wire.None{}); err != nil || got.Revision != 1 { // of the compiled-in services
 		t.Fatalf("accepted: %+v, %v", got, err)
 	}
 	if a := n.Do(http.MethodPost, "/hello", `{"name":"Ada"}`); a.Status != http.StatusNotFound {
@@ -439,7 +444,7 @@ name: db
 spec: {type: sql, driver: postgres, host: 127.0.0.1, database: x, username: x, password: {ref: "env:NOT_SET_EITHER"}}
 `)
 	greet(t, n)
-	problems, err := n.API.Problems(t.Context())
+	problems, err := n.API.List(t.Context(), statusapi.ListProblems, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,10 +9,12 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // A box without anything becomes a node that serves.
@@ -21,7 +23,7 @@ func TestPaceOfJoining(t *testing.T) {
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	first.Deploy("hello", helloV1)
 	first.Apply(helloChannel)
-	token := first.JoinToken(client.CreateJoinToken{Uses: 3})
+	token := first.JoinToken(joinapi.CreateJoinToken{Uses: 3})
 	var took []time.Duration
 	for i := range 3 {
 		begun := time.Now()
@@ -43,9 +45,9 @@ func spread(t *testing.T, nodes []*nodetest.Node, changes int) []time.Duration {
 	var took []time.Duration
 	for i := range changes {
 		by, begun := nodes[i%len(nodes)], time.Now()
-		out, err := by.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{
+		out, err := by.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{
 			Name: "a.yaml", Text: fmt.Sprintf("kind: channel\nname: pace\nspec: {method: GET, path: /pace/%d, service: signalbox.echo}\n", i),
-		}}})
+		}}}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -76,7 +78,7 @@ func spread(t *testing.T, nodes []*nodetest.Node, changes int) []time.Duration {
 func paceCluster(t *testing.T, size int, deaf bool) []*nodetest.Node {
 	t.Helper()
 	nodes := []*nodetest.Node{nodetest.Start(t, nodetest.Options{Settings: quick, Deaf: deaf})}
-	token := nodes[0].JoinToken(client.CreateJoinToken{Uses: size - 1})
+	token := nodes[0].JoinToken(joinapi.CreateJoinToken{Uses: size - 1})
 	for i := range size - 1 {
 		dir := filepath.Join(t.TempDir(), fmt.Sprint(i))
 		values := map[string]string{"name": fmt.Sprintf("n%d", i), "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0", "announce": "false"}

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 const parallelDefinitions = `kind: outgoing
@@ -97,7 +98,7 @@ func TestParallelOutgoingCalls(t *testing.T) {
 		t.Fatalf("got %d %s, want %s", a.Status, a.Body, want)
 	}
 	nodetest.Eventually(t, func() error {
-		trace, err := n.API.Trace(t.Context(), a.Header.Get("X-Correlation-ID"))
+		trace, err := n.API.Call(t.Context(), messageapi.GetTrace, messageapi.TraceInput{CID: a.Header.Get("X-Correlation-ID")})
 		var got []string
 		for _, span := range trace.Spans {
 			if span.Kind == "outgoing" {

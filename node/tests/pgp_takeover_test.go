@@ -11,10 +11,12 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/pgp/pgptest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // pausingCode writes a file for each batch. The second batch fails until the file "open" exists.
@@ -39,8 +41,8 @@ func TestPGPFileIsVerifiedAgainAfterTakeover(t *testing.T) {
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: kittest.Binary(t), Nodes: 2})
 	s, private := pgpSite{t: t, gpg: g, files: server.Root}, g.Private("us")
 	trust := func(b *nodetest.Box, name string) {
-		document := client.Document{Name: "bank.yaml", Text: pgpDefinition("bank", "public_key", g.Public(name), "")}
-		if _, err := b.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{document}}); err != nil {
+		document := projectapi.Document{Name: "bank.yaml", Text: pgpDefinition("bank", "public_key", g.Public(name), "")}
+		if _, err := b.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{document}})); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -53,7 +55,7 @@ func TestPGPFileIsVerifiedAgainAfterTakeover(t *testing.T) {
 
 	killed, other := f.Boxes[0], f.Boxes[1]
 	testkit.Succeeds(t, func() error {
-		page, err := killed.API.Messages(t.Context(), client.MessageQuery{Channel: "in"})
+		page, err := killed.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: "in"})
 		if err != nil || len(page.Items) == 0 || page.Items[0].State != "retrying" {
 			return fmt.Errorf("the messages are %+v, %w", page.Items, err)
 		}
@@ -67,9 +69,9 @@ func TestPGPFileIsVerifiedAgainAfterTakeover(t *testing.T) {
 	s.put("out/open", "")
 	wantNowhere(t, killed.Dir, secret, strings.Split(private, "\n")[3])
 
-	var failed client.Message
+	var failed messageapi.Message
 	testkit.Succeeds(t, func() error {
-		page, err := other.API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
+		page, err := other.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true})
 		for _, failed = range page.Items {
 			if strings.Contains(failed.Error, "unknown key") {
 				return nil
@@ -79,7 +81,7 @@ func TestPGPFileIsVerifiedAgainAfterTakeover(t *testing.T) {
 	})
 	s.wantOutput("0 open")
 	trust(other, "bank")
-	if _, err := other.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}}); err != nil {
+	if _, err := other.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{failed.ID}})); err != nil {
 		t.Fatal(err)
 	}
 	testkit.Succeeds(t, func() error { _, err := os.Stat(filepath.Join(server.Root, "out", "2")); return err })

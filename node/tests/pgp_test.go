@@ -12,10 +12,14 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/pgp/pgptest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // pgpCode writes each input to a new file, so a repeated call fails. It rejects the article "late"
@@ -99,7 +103,7 @@ func (s pgpSite) wantOutput(want string) {
 
 func (s pgpSite) unresolved() string {
 	s.t.Helper()
-	return awaitListed(s.t, s.Node, client.MessageQuery{Unresolved: true}, 1)[0].ID
+	return awaitListed(s.t, s.Node, messageapi.MessageQuery{Unresolved: true}, 1)[0].ID
 }
 
 func TestPGPChannelPassesOnlyVerifiedFiles(t *testing.T) {
@@ -147,9 +151,9 @@ func TestPGPResendIsVerifiedAgain(t *testing.T) {
 	s.channel("", "pattern: forged*") // with its own pattern, a file waits until the changed channel runs
 	resend := func(id, outcome, want string, input *string) {
 		t.Helper()
-		request := client.Resend{IDs: []string{id}, Key: rand.Text(), Input: input}
+		request := messageapi.Resend{IDs: []string{id}, Key: rand.Text(), Input: input}
 		testkit.Succeeds(t, func() error { // the same key returns the outcome of a resend that was still processing
-			out, err := s.API.Resend(t.Context(), request)
+			out, err := s.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(request))
 			if err != nil || out.Items[0].Outcome != outcome || !strings.Contains(out.Items[0].Error, want) {
 				return fmt.Errorf("the resend returned %+v, %w; want %s with %q", out.Items, err, outcome, want)
 			}
@@ -162,10 +166,10 @@ func TestPGPResendIsVerifiedAgain(t *testing.T) {
 	id := s.unresolved()
 	resend(id, "refused", "not a PGP message", nil)
 	resend(id, "skipped", "checks each file with PGP", new("sku\nB\n"))
-	if content, err := s.API.MessageContent(t.Context(), id); err != nil || content.Input != nil {
+	if content, err := s.API.Call(t.Context(), messageapi.GetMessageContent, wire.ID{ID: id}); err != nil || content.Input != nil {
 		t.Errorf("the message log has %+v, %v", content.Input, err)
 	}
-	if _, err := s.API.Discard(t.Context(), client.Discard{IDs: []string{id}}); err != nil {
+	if _, err := s.API.Call(t.Context(), messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{IDs: []string{id}})); err != nil {
 		t.Fatal(err)
 	}
 
@@ -184,7 +188,7 @@ func TestPGPResendIsVerifiedAgain(t *testing.T) {
 	// The stored input of a processed file is not a way around the checks.
 	s.channel("messages: {content: all, keep: all}", "pattern: b.*")
 	s.put("in/b.csv.pgp", s.sealed("sku\nbolt\n", "bank"))
-	done := awaitListed(t, s.Node, client.MessageQuery{Search: "bolt"}, 1)[0].ID
+	done := awaitListed(t, s.Node, messageapi.MessageQuery{Search: "bolt"}, 1)[0].ID
 	resend(done, "skipped", "checks each file with PGP", nil)
 }
 
@@ -197,7 +201,7 @@ func TestPGPKeysAreCredentials(t *testing.T) {
 	if err != nil || json.Unmarshal(response.Body, &message) != nil || s.gpg.Run(message, "--decrypt") != "receipt" {
 		t.Errorf("the service returned %s, %v", response.Body, err)
 	}
-	if stored, err := s.API.Definition(t.Context(), "security", "us"); err != nil || strings.Contains(string(stored.Spec), "PRIVATE") {
+	if stored, err := s.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "security", Name: "us"}); err != nil || strings.Contains(string(stored.Spec), "PRIVATE") {
 		t.Errorf("the definition is %s, %v", stored.Spec, err)
 	}
 	s.Apply(fmt.Sprintf(`- {kind: security, name: password, spec: {username: u, password: secret-enough}}
@@ -216,7 +220,7 @@ func TestPGPKeysAreCredentials(t *testing.T) {
 	for rules, want := range map[string]string{"decrypt: [bank]": "bank has no private key", "verify: [password]": "not pgp"} {
 		s.Apply("- {kind: channel, name: in, spec: {transport: file, connection: in, service: load, pgp: {" + rules + "}}}")
 		testkit.Succeeds(t, func() error {
-			if problems, err := s.API.Problems(t.Context()); !strings.Contains(fmt.Sprint(problems), want) {
+			if problems, err := s.API.List(t.Context(), statusapi.ListProblems, wire.None{}); !strings.Contains(fmt.Sprint(problems), want) {
 				return fmt.Errorf("the problems are %+v, %w; want %q", problems, err, want)
 			}
 			return nil
@@ -232,7 +236,7 @@ func TestPGPKeysAreCredentials(t *testing.T) {
 		"- {kind: security, name: x, spec: {type: pgp}}":                                                                        "is required unless",
 		"- {kind: channel, name: x, spec: {transport: file, connection: in, service: load, body: none, pgp: {verify: [bank]}}}": "unchecked file",
 	} {
-		_, err := s.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "x.yaml", Text: definition}}})
+		_, err := s.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "x.yaml", Text: definition}}}))
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), locked[100:130]) {
 			t.Errorf("got %v, want %q", err, want)
 		}

@@ -17,9 +17,10 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // manualBox is one of the manual's boxes: a name, a folder, free ports.
@@ -154,7 +155,7 @@ func TestThreeBoxes(t *testing.T) {
 	}
 	boxes[1].do("signalbox set channel hello path=/late --dir /var/lib/signalbox")
 	nodetest.Eventually(t, func() error {
-		var nodes []client.Node
+		var nodes []nodeapi.Node
 		if err := json.Unmarshal([]byte(boxes[2].do("signalbox nodes -o json --dir /var/lib/signalbox")), &nodes); err != nil {
 			return err
 		}
@@ -170,7 +171,7 @@ func TestThreeBoxes(t *testing.T) {
 	}
 	t.Logf("box 1 was back and level after %s", time.Since(back))
 	nodetest.Eventually(t, func() error {
-		var st client.Status
+		var st statusapi.Status
 		if err := json.Unmarshal([]byte(first.do("signalbox status -o json --dir /var/lib/signalbox")), &st); err != nil {
 			return err
 		}

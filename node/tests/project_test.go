@@ -12,46 +12,54 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/odb"
 )
 
 // replying returns a package whose services all return the same text.
-func replying(name, text string, services ...string) client.Package {
+func replying(name, text string, services ...string) api.Package {
 	code := "import { service } from \"@signalbox/sdk\";\nconst text = " + text + ";\n"
 	for i, s := range services {
 		code += fmt.Sprintf("export const s%d = service({ name: %q, handle: () => text });\n", i, s)
 	}
-	return client.NewPackage(name, map[string][]byte{"main.ts": []byte(code)})
+	return api.NewPackage(name, map[string][]byte{"main.ts": []byte(code)})
 }
 
-func projectOf(yaml string, packages ...client.Package) client.ApplyRequest {
-	in := client.ApplyRequest{Documents: []client.Document{}, Packages: append([]client.Package{}, packages...)}
+func projectOf(yaml string, packages ...api.Package) projectapi.ApplyRequest {
+	in := projectapi.ApplyRequest{Documents: []projectapi.Document{}, Packages: append([]api.Package{}, packages...)}
 	if yaml != "" {
-		in.Documents = append(in.Documents, client.Document{Name: "project.yaml", Text: yaml})
+		in.Documents = append(in.Documents, projectapi.Document{Name: "project.yaml", Text: yaml})
 	}
 	return in
 }
 
-func planOf(in client.ApplyRequest) client.PlanRequest {
-	return client.PlanRequest{Documents: in.Documents, Packages: in.Packages, Prune: in.Prune, FromFolder: in.FromFolder}
+func planOf(in projectapi.ApplyRequest) projectapi.PlanRequest {
+	return projectapi.PlanRequest{Documents: in.Documents, Packages: in.Packages, Prune: in.Prune, FromFolder: in.FromFolder}
 }
 
 // applyProject applies a project after checking that its plan lists the same changes.
-func applyProject(t *testing.T, api *client.Client, in client.ApplyRequest, want string) client.Applied {
+func applyProject(t *testing.T, api *client.Client, in projectapi.ApplyRequest, want string) revisionapi.Applied {
 	t.Helper()
-	plan, err := api.Plan(t.Context(), planOf(in))
+	plan, err := api.Call(t.Context(), projectapi.PlanOp, wire.WithBody(planOf(in)))
 	if err != nil {
 		t.Fatal(err)
 	}
 	in.Revision = plan.Revision
-	applied, err := api.Apply(t.Context(), in)
+	applied, err := api.Call(t.Context(), projectapi.Apply, wire.WithBody(in))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for what, changes := range map[string][]client.Change{"plan": plan.Changes, "apply": applied.Changes} {
+	for what, changes := range map[string][]revisionapi.Change{"plan": plan.Changes, "apply": applied.Changes} {
 		var got []string
 		for _, c := range changes {
 			got = append(got, fmt.Sprintf("%s %s/%s", c.Op, c.Kind, c.Name))
@@ -76,12 +84,12 @@ func TestProjectIsOneRevision(t *testing.T) {
 	first := applyProject(t, n.API, projectOf(channelTo("a")+"---\nkind: service\nname: a\nspec: {timeout: 7s}", replying("shop", "1", "a", "b")),
 		"create channel/shop, create service/a, create service/b")
 
-	plan, err := n.API.Plan(ctx, planOf(projectOf("", replying("shop", "2", "a", "b"))))
+	plan, err := n.API.Call(ctx, projectapi.PlanOp, wire.WithBody(planOf(projectOf("", replying("shop", "2", "a", "b")))))
 	if err != nil || len(plan.Packages) != 1 || len(plan.Packages[0].Files) != 1 || !strings.Contains(plan.Packages[0].Files[0].Diff, "\n-const text = 1;\n+const text = 2;\n") {
 		t.Fatalf("got %+v, %v; want a source diff", plan, err)
 	}
 	applyProject(t, n.API, projectOf("", replying("shop", "2", "a", "b")), "update service/a, update service/b")
-	if def, err := n.API.Definition(ctx, "service", "a"); err != nil || !strings.Contains(string(def.Spec), "7s") {
+	if def, err := n.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "service", Name: "a"}); err != nil || !strings.Contains(string(def.Spec), "7s") {
 		t.Errorf("a service without a document lost its settings: %s, %v", def.Spec, err)
 	}
 	applyProject(t, n.API, projectOf(channelTo("a"), replying("shop", "2", "a", "b")), "")
@@ -94,7 +102,7 @@ func TestProjectIsOneRevision(t *testing.T) {
 	renamed.Prune = true
 	applyProject(t, n.API, renamed, "delete service/b, update service/c")
 
-	if _, err := n.API.Rollback(ctx, client.RollbackRequest{Revision: first.Revision}); err != nil {
+	if _, err := n.API.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: first.Revision})); err != nil {
 		t.Fatal(err)
 	}
 	if got := n.Do(http.MethodGet, "/shop", ""); strings.TrimSpace(got.Body) != "1" {
@@ -108,9 +116,9 @@ func TestRejectedProjectChangesNothing(t *testing.T) {
 	before := applyProject(t, n.API, projectOf(channelTo("a"), replying("shop", "1", "a")), "create channel/shop, create service/a").Revision
 	next, cache := replying("shop", "2", "a"), "kind: cache\nname: c\n"
 	alias := replying("alias", "2", "x")
-	alias.Files["signalbox.yaml"] = client.File{Text: "name: shop"}
+	alias.Files["signalbox.yaml"] = api.File{Text: "name: shop"}
 	for name, c := range map[string]struct {
-		in   client.ApplyRequest
+		in   projectapi.ApplyRequest
 		want string
 	}{
 		"syntax error":       {projectOf(cache, next, replying("broken", "(", "x")), "main.ts:2"},
@@ -127,17 +135,17 @@ func TestRejectedProjectChangesNothing(t *testing.T) {
 		"package twice":      {projectOf(cache, next, alias), "duplicate package"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			_, err := n.API.Plan(ctx, planOf(c.in))
+			_, err := n.API.Call(ctx, projectapi.PlanOp, wire.WithBody(planOf(c.in)))
 			kittest.WantProblem(t, err, http.StatusUnprocessableEntity, c.want)
-			_, err = n.API.Apply(ctx, c.in)
+			_, err = n.API.Call(ctx, projectapi.Apply, wire.WithBody(c.in))
 			kittest.WantProblem(t, err, http.StatusUnprocessableEntity, c.want)
 		})
 	}
 	stale := projectOf(cache, next)
 	stale.Revision = before - 1
-	_, err := n.API.Apply(ctx, stale)
+	_, err := n.API.Call(ctx, projectapi.Apply, wire.WithBody(stale))
 	kittest.WantProblem(t, err, http.StatusConflict, "plan again")
-	versions, err := n.API.Versions(ctx, "a")
+	versions, err := n.API.List(ctx, serviceapi.ListVersions, wire.Name{Name: "a"})
 	if got := n.Health().Revision; err != nil || got != before || len(versions) != 1 {
 		t.Errorf("got revision %d and %d versions, %v; want revision %d and one version", got, len(versions), err, before)
 	}
@@ -153,7 +161,7 @@ func TestOnlyOneApplyOfAPlanSucceeds(t *testing.T) {
 		wg.Go(func() {
 			in := projectOf(fmt.Sprintf("kind: cache\nname: c%d", i+1), replying("shop", fmt.Sprint(i+1), "a"))
 			in.Revision = base
-			_, errs[i] = n.API.Apply(t.Context(), in)
+			_, errs[i] = n.API.Call(t.Context(), projectapi.Apply, wire.WithBody(in))
 		})
 	}
 	wg.Wait()
@@ -173,28 +181,28 @@ func TestProjectRoles(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n, ctx := startWithPython(t, "calc", divider(2)), t.Context()
-	_, err := n.API.CreateAccount(ctx, client.CreateAccount{Name: "dev", Role: odb.Developer})
-	token, tokenErr := n.API.CreateToken(ctx, client.CreateToken{Account: "dev", TTLSeconds: 3600})
+	_, err := n.API.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "dev", Role: odb.Developer}))
+	token, tokenErr := n.API.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "dev", TTLSeconds: 3600}))
 	if err = errors.Join(err, tokenErr); err != nil {
 		t.Fatal(err)
 	}
 	dev := nodetest.NewClient(t, n.Control, n.CA, token.Secret)
 	applyProject(t, dev, projectOf(channelTo("a"), replying("shop", "1", "a"), pythonPackage("calc", divider(2))), "create channel/shop, create service/a")
 	backup := "kind: outgoing\nname: vault\nspec: {type: folder}\n---\nkind: backup\nname: nightly\nspec: {connection: vault, cron: '0 3 * * *', passphrase: " + phrase + "}"
-	for want, in := range map[string]client.ApplyRequest{
+	for want, in := range map[string]projectapi.ApplyRequest{
 		"Python": projectOf("", replying("shop", "2", "a"), pythonPackage("calc", divider(3))),
 		"backup": projectOf(backup, replying("shop", "2", "a")),
 	} {
-		_, err := dev.Plan(ctx, planOf(in))
+		_, err := dev.Call(ctx, projectapi.PlanOp, wire.WithBody(planOf(in)))
 		kittest.WantProblem(t, err, http.StatusForbidden, want)
-		_, err = dev.Apply(ctx, in)
+		_, err = dev.Call(ctx, projectapi.Apply, wire.WithBody(in))
 		kittest.WantProblem(t, err, http.StatusForbidden, want)
 	}
 	kittest.WantInvoke(t, n.API, "a", "null", "1")
 
 	applyProject(t, n.API, projectOf(backup, pythonPackage("calc", divider(4))), "create backup/nightly, create outgoing/vault, update service/divide")
-	exported, err := dev.Project(ctx)
-	if err != nil || len(exported.Packages) != 2 || slices.ContainsFunc(exported.Definitions, func(d client.ProjectDefinition) bool { return d.Kind == "backup" }) {
+	exported, err := dev.Call(ctx, projectapi.ExportProject, projectapi.ExportProjectInput{})
+	if err != nil || len(exported.Packages) != 2 || slices.ContainsFunc(exported.Definitions, func(d projectapi.ProjectDefinition) bool { return d.Kind == "backup" }) {
 		t.Errorf("got %+v, %v; want two packages and no backup schedule", exported, err)
 	}
 }
@@ -203,10 +211,10 @@ func TestProjectNeedsEveryNode(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"python": testkit.Python(t), "odb": "replicated", "network": "bench"}})
-	plain := nodetest.Join(t, "plain", first.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"network": "bench"})
+	plain := nodetest.Join(t, "plain", first.JoinToken(joinapi.CreateJoinToken{}).Token, map[string]string{"network": "bench"})
 	kittest.AwaitMembers(t, first, plain)
 	testkit.Succeeds(t, func() error {
-		_, err := plain.API.Apply(t.Context(), projectOf(channelTo("a"), replying("shop", "1", "a")))
+		_, err := plain.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectOf(channelTo("a"), replying("shop", "1", "a"))))
 		return err
 	})
 	testkit.Eventually(t, "the other node runs the project", func() bool { return first.Health().Revision == plain.Health().Revision })
@@ -214,7 +222,7 @@ func TestProjectNeedsEveryNode(t *testing.T) {
 
 	before := first.Health().Revision
 	in := projectOf(channelTo("divide"), replying("shop", "2", "a"), pythonPackage("calc", divider(2)))
-	_, err := first.API.Apply(t.Context(), in)
+	_, err := first.API.Call(t.Context(), projectapi.Apply, wire.WithBody(in))
 	kittest.WantProblem(t, err, http.StatusConflict, "node plain has Python disabled")
 	if got := first.Health().Revision; got != before {
 		t.Errorf("got revision %d, want %d", got, before)

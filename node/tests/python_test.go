@@ -16,6 +16,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/pgp"
@@ -24,6 +25,17 @@ import (
 	"signalbox.internal/node/sdk/python"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -61,12 +73,12 @@ func TestEveryOperationHasAPythonBinding(t *testing.T) {
 	}
 }
 
-func pythonPackage(name, code string) client.Package {
-	return client.NewPackage(name, map[string][]byte{name + ".py": []byte(code)})
+func pythonPackage(name, code string) api.Package {
+	return api.NewPackage(name, map[string][]byte{name + ".py": []byte(code)})
 }
 
-func deployPython(ctx context.Context, api *client.Client, name, code string) error {
-	_, err := api.Deploy(ctx, client.DeployRequest{Packages: []client.Package{pythonPackage(name, code)}})
+func deployPython(ctx context.Context, admin *client.Client, name, code string) error {
+	_, err := admin.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pythonPackage(name, code)}}))
 	return err
 }
 
@@ -186,9 +198,12 @@ export const middle = service({ name: "ts.middle", handle: (ctx, n) => ctx.invok
 	})
 	kittest.WantInvoke(t, n.API, "state", "null", "null <nil>")
 	wantTimeline(t, n, "order=4711", "state done")
-	wantResult(t, "{service state ")(n.API.References(t.Context(), "variable", "ports"))
+	wantResult(t, "{service state ")(n.API.List(t.Context(), definitionapi.ListReferences, definitionapi.Key{Kind: "variable", Name: "ports"}))
 
-	testkit.Succeeds(t, func() error { _, err := n.API.RunJob(t.Context(), "nightly", nil); return err })
+	testkit.Succeeds(t, func() error {
+		_, err := n.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody("nightly", jobapi.RunJob{}))
+		return err
+	})
 	testkit.Eventually(t, "the job has run", func() bool {
 		answer, _ := n.API.Invoke(t.Context(), "py.get", []byte(`"ran"`), "")
 		return strings.Contains(string(answer.Body), "nightly")
@@ -239,18 +254,18 @@ func TestPythonRedeployTraceRollbackResend(t *testing.T) {
 	if a := post(); a.Status != http.StatusInternalServerError || strings.Contains(a.Body, "ZeroDivision") {
 		t.Errorf("got %+v, want an error without the exception", a)
 	}
-	var failed client.Messages
+	var failed messageapi.Messages
 	testkit.Eventually(t, "the failure is in the message log", func() bool {
-		failed, _ = n.API.Messages(t.Context(), client.MessageQuery{Outcome: []string{"failed"}})
+		failed, _ = n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Outcome: []string{"failed"}})
 		return len(failed.Items) == 1
 	})
 	if m := failed.Items[0]; m.Place != "calc.py:4" || !strings.Contains(m.Error, "ZeroDivisionError") {
 		t.Errorf("the message has the error %q at %q", m.Error, m.Place)
 	}
-	if _, err := n.API.RollbackService(t.Context(), "divide", client.RollbackService{}); err != nil {
+	if _, err := n.API.Call(t.Context(), serviceapi.RollbackServiceOp, wire.WithNameAndBody("divide", serviceapi.RollbackService{})); err != nil {
 		t.Fatal(err)
 	}
-	resent, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.Items[0].ID}})
+	resent, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{failed.Items[0].ID}}))
 	if err != nil || len(resent.Items) != 1 || resent.Items[0].Outcome != "done" {
 		t.Errorf("resend: got %+v, %v", resent, err)
 	}
@@ -261,35 +276,35 @@ func TestPythonRequiresAdmin(t *testing.T) {
 	t.Parallel()
 	n, ctx := startWithPython(t, "calc", divider(1)), t.Context()
 	first := n.Health().Revision
-	old, err := n.API.Check(ctx, client.CheckRequest{Packages: []client.Package{pythonPackage("calc", divider(1))}})
+	old, err := n.API.List(ctx, serviceapi.CheckPackages, wire.WithBody(serviceapi.CheckRequest{Packages: []api.Package{pythonPackage("calc", divider(1))}}))
 	if err = errors.Join(err, deployPython(ctx, n.API, "calc", divider(2))); err != nil {
 		t.Fatal(err)
 	}
-	_, err = n.API.CreateAccount(ctx, client.CreateAccount{Name: "dev", Role: odb.Developer})
-	token, tokenErr := n.API.CreateToken(ctx, client.CreateToken{Account: "dev", TTLSeconds: 3600})
+	_, err = n.API.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "dev", Role: odb.Developer}))
+	token, tokenErr := n.API.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "dev", TTLSeconds: 3600}))
 	if err = errors.Join(err, tokenErr); err != nil {
 		t.Fatal(err)
 	}
 	dev, pkg := nodetest.NewClient(t, n.Control, n.CA, token.Secret), pythonPackage("calc", divider(3))
 	apply := func(engine, hash string) error {
 		text := fmt.Sprintf("kind: service\nname: divide\nspec: {engine: %s, package: calc, hash: %q, timeout: 1m}", engine, hash)
-		_, err := dev.Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "s.yaml", Text: text}}})
+		_, err := dev.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "s.yaml", Text: text}}}))
 		return err
 	}
 	failure := func(_ any, err error) error { return err }
 	for route, err := range map[string]error{
 		"deploy":           deployPython(ctx, dev, "calc", divider(3)),
-		"check":            failure(dev.Check(ctx, client.CheckRequest{Packages: []client.Package{pkg}})),
-		"test":             failure(dev.Test(ctx, client.TestRequest{Package: pkg})),
-		"service rollback": failure(dev.RollbackService(ctx, "divide", client.RollbackService{})),
-		"rollback":         failure(dev.Rollback(ctx, client.RollbackRequest{Revision: first})),
+		"check":            failure(dev.List(ctx, serviceapi.CheckPackages, wire.WithBody(serviceapi.CheckRequest{Packages: []api.Package{pkg}}))),
+		"test":             failure(dev.Call(ctx, serviceapi.TestPackage, wire.WithBody(serviceapi.TestRequest{Package: pkg}))),
+		"service rollback": failure(dev.Call(ctx, serviceapi.RollbackServiceOp, wire.WithNameAndBody("divide", serviceapi.RollbackService{}))),
+		"rollback":         failure(dev.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: first}))),
 		"apply":            apply("python", old[0].Hash),
 	} {
-		if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusForbidden || !strings.Contains(p.Detail, "Python") {
+		if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusForbidden || !strings.Contains(p.Detail, "Python") {
 			t.Errorf("%s: got %v, want 403", route, err)
 		}
 	}
-	current, err := n.API.Check(ctx, client.CheckRequest{Packages: []client.Package{pkg}})
+	current, err := n.API.List(ctx, serviceapi.CheckPackages, wire.WithBody(serviceapi.CheckRequest{Packages: []api.Package{pkg}}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -307,7 +322,7 @@ func TestNodeWithoutPython(t *testing.T) {
 	t.Parallel()
 	first := startWithPython(t, "calc", divider(2))
 	first.Apply(divideChannel)
-	plain := nodetest.Join(t, "plain", first.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"network": "bench"})
+	plain := nodetest.Join(t, "plain", first.JoinToken(joinapi.CreateJoinToken{}).Token, map[string]string{"network": "bench"})
 	kittest.AwaitMembers(t, first, plain)
 	if got := fmt.Sprint(problemsExceptScheduler(t, plain)); !strings.Contains(got, "node plain has Python disabled") {
 		t.Errorf("the node reports %s", got)
@@ -316,8 +331,8 @@ func TestNodeWithoutPython(t *testing.T) {
 		return strings.TrimSpace(plain.Do(http.MethodPost, "/divide", "12", "Content-Type", "application/json").Body) == "6"
 	})
 	testkit.Eventually(t, "the node is out of rotation, with a reason", func() bool {
-		nodes, _ := plain.API.Nodes(t.Context())
-		return slices.ContainsFunc(nodes, func(n client.Node) bool { return n.Name == "plain" && !n.Ready && strings.Contains(n.Why, "Python") })
+		nodes, _ := plain.API.List(t.Context(), statusapi.ListNodes, wire.None{})
+		return slices.ContainsFunc(nodes, func(n nodeapi.Node) bool { return n.Name == "plain" && !n.Ready && strings.Contains(n.Why, "Python") })
 	})
 	err := deployPython(t.Context(), first.API, "calc", divider(3))
 	if !regexp.MustCompile(`node plain has Python disabled; to enable it.* up --python; nothing was switched.*--force`).MatchString(fmt.Sprint(err)) {
@@ -393,13 +408,13 @@ func TestPythonXMLRecipe(t *testing.T) {
 		t.Fatalf("the guide has no recipe: %v", err)
 	}
 	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"python": testkit.PythonWith(t, "lxml")}})
-	pkg := client.NewPackage("orders", map[string][]byte{
+	pkg := api.NewPackage("orders", map[string][]byte{
 		"receipt.py": code[1],
 		"order.xsd":  []byte(`<schema xmlns="http://www.w3.org/2001/XMLSchema"><element name="order" type="positiveInteger"/></schema>`),
 		"receipt.xslt": []byte(`<x:stylesheet version="1.0" xmlns:x="http://www.w3.org/1999/XSL/Transform">` +
 			`<x:template match="order"><receipt><x:value-of select=". * 2"/></receipt></x:template></x:stylesheet>`),
 	})
-	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	if _, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		t.Fatal(err)
 	}
 	n.Apply("kind: channel\nname: receipt\nspec: {method: POST, path: /receipt, service: orders.receipt, body: binary}")

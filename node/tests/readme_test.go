@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/definitionapi"
 )
 
 // page reads a page of the manual, or its part from one heading to another.
@@ -172,7 +173,7 @@ func TestTour(t *testing.T) {
 	commands, answers := commandsAndAnswers(page(t, "README.md", "## Try it", "\n## ") + page(t, "docs/getting-started/tour.md", "# ", ""))
 	dir := filepath.Join(t.TempDir(), "demo")
 	p := nodetest.Up(t, binary, dir, "--demo")
-	outgoing, err := p.API.Definition(t.Context(), "outgoing", "demo.partner")
+	outgoing, err := p.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: "demo.partner"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 )
 
@@ -41,7 +43,7 @@ func TestRebuiltODBHasItsCode(t *testing.T) {
 		t.Fatal(err)
 	}
 	localToken(t, n)
-	if got, err := n.API.AcceptODB(t.Context()); err != nil || strings.Join(got.LostAccounts, " ") != "admin" {
+	if got, err := n.API.Call(t.Context(), placementapi.AcceptODB, wire.None{}); err != nil || strings.Join(got.LostAccounts, " ") != "admin" {
 		t.Fatalf("accepted: %+v, %v; the account admin is lost", got, err)
 	}
 	n.Apply(string(text))
@@ -53,7 +55,7 @@ func TestRebuiltODBHasItsCode(t *testing.T) {
 	if s := status(t, n); len(s.Warnings) != 1 || !strings.Contains(s.Warnings[0], "(admin)") || !strings.Contains(s.Warnings[0], "signalbox claim") {
 		t.Errorf("warnings %q; the lost account and the way back in are wanted", s.Warnings)
 	}
-	report, err := n.API.CheckODB(t.Context())
+	report, err := n.API.Call(t.Context(), placementapi.CheckODB, wire.None{})
 	if err != nil || report.Worst() == odb.FindingFault {
 		t.Errorf("the check says %+v, %v", report.Findings, err)
 	}
@@ -86,7 +88,7 @@ func TestLostCodeIsTold(t *testing.T) {
 		}
 		return nil
 	})
-	report, err := n.API.CheckODB(t.Context())
+	report, err := n.API.Call(t.Context(), placementapi.CheckODB, wire.None{})
 	if err != nil || report.Worst() != odb.FindingFault {
 		t.Errorf("the check finds no fault: %+v, %v", report.Findings, err)
 	}

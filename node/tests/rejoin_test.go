@@ -12,12 +12,16 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/telemetry/audit"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -45,17 +49,17 @@ func TestSeparatedNodesAreMerged(t *testing.T) {
 	first.Deploy("pay", `import { service } from "@signalbox/sdk";
 export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ctx.once(input.key, () => ctx.cid) }) });`)
 	first.Apply("kind: channel\nname: pay\nspec: {method: POST, path: /pay, service: pay}")
-	join := first.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	join := first.JoinToken(joinapi.CreateJoinToken{Uses: 2}).Token
 	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", join, ports()), nodetest.Join(t, "third", join, ports())}
 	kittest.AwaitMembers(t, nodes...)
 	start := func(i int) { nodes[i] = nodetest.Start(t, nodetest.Options{Dir: nodes[i].Dir}) }
 	publish := func(i int, name string) {
 		for _, delay := range []string{"", "1h"} {
-			check(nodes[i].API.Publish(ctx, "orders", client.Publish{Body: fmt.Appendf(nil, `{"name":%q}`, name), Delay: delay}))
+			check(nodes[i].API.Call(ctx, topicapi.PublishOp, wire.WithNameAndBody("orders", topicapi.Publish{Body: fmt.Appendf(nil, `{"name":%q}`, name), Delay: delay})))
 		}
 	}
 	isDuplicate := func(i int, topic, id string) bool {
-		out, err := nodes[i].API.Publish(ctx, topic, client.Publish{ID: id, Body: []byte(`{"name":"x"}`)})
+		out, err := nodes[i].API.Call(ctx, topicapi.PublishOp, wire.WithNameAndBody(topic, topicapi.Publish{ID: id, Body: []byte(`{"name":"x"}`)}))
 		check(nil, err)
 		return out.Duplicate
 	}
@@ -63,14 +67,14 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 		return nodes[i].Do("POST", "/pay", fmt.Sprintf(`{"key":%q}`, key), "Content-Type", "application/json").Body
 	}
 	newToken := func() string {
-		token, err := nodes[0].API.CreateToken(ctx, client.CreateToken{Account: "admin", NoExpiry: true})
+		token, err := nodes[0].API.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "admin", NoExpiry: true}))
 		check(nil, err)
 		return token.ID
 	}
 	hasToken := func(i int, id string) bool {
-		all, err := nodes[i].API.Tokens(ctx)
+		all, err := nodes[i].API.List(ctx, accessapi.ListTokens, wire.None{})
 		check(nil, err)
-		return slices.ContainsFunc(all, func(x api.Token) bool { return x.ID == id })
+		return slices.ContainsFunc(all, func(x accessapi.Token) bool { return x.ID == id })
 	}
 	await := func(findings, letters int64) {
 		t.Helper()
@@ -82,8 +86,8 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 					found++
 				}
 			}
-			wrongLetters := func(s api.Subscription) bool { return s.DeadLetters != letters }
-			all, err := nodes[0].API.Subscriptions(ctx)
+			wrongLetters := func(s topicapi.Subscription) bool { return s.DeadLetters != letters }
+			all, err := nodes[0].API.List(ctx, topicapi.ListSubscriptions, wire.None{})
 			if err == nil && (found != findings || all[len(all)-1].Delayed != 2 || slices.ContainsFunc(all, wrongLetters)) {
 				err = fmt.Errorf("got %d findings and %+v, want %d and %d dead letters; all findings: %+v", found, all, findings, letters, status(t, nodes[0]).Health.Findings)
 			}
@@ -95,22 +99,22 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 	}
 	const orders = "kind: channel\nname: orders\nspec: {transport: topic, topic: {name: orders}, service: hello.say, enabled: %t}"
 	nodes[0].Apply(fmt.Sprintf(orders, false))
-	check(nodes[0].API.CreateAccount(ctx, client.CreateAccount{Name: "bob", Role: odb.Admin}))
-	check(nodes[0].API.CreateAccount(ctx, client.CreateAccount{Name: "carol", Role: odb.Admin}))
+	check(nodes[0].API.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "bob", Role: odb.Admin})))
+	check(nodes[0].API.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "carol", Role: odb.Admin})))
 	publish(0, "common")
 	revoked := newToken()
 	check(nil, errors.Join(nodes[1].Stop(), nodes[2].Stop()))
 	nodetest.Eventually(t, func() error {
-		_, err := nodes[0].API.RescueODB(ctx, client.RescueODB{Node: nodes[0].Name})
+		_, err := nodes[0].API.Call(ctx, placementapi.RescueODBOp, wire.WithBody(placementapi.RescueODB{Node: nodes[0].Name}))
 		return err
 	})
 	odbState(t, nodes[0], "up")
 	kittest.DeliverRestored(t, nodes[0].API)
 	valid := newToken()
-	bob, err := nodes[0].API.CreateToken(ctx, client.CreateToken{Account: "bob", NoExpiry: true})
+	bob, err := nodes[0].API.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "bob", NoExpiry: true}))
 	check(nil, err)
 	asBob := nodetest.NewClient(t, nodes[0].Control, nodes[0].CA, bob.Secret)
-	derived, err := asBob.CreateToken(ctx, client.CreateToken{Account: "admin", NoExpiry: true})
+	derived, err := asBob.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "admin", NoExpiry: true}))
 	check(nil, err)
 	isDuplicate(0, "orders", "both")
 	pay(0, "both")
@@ -118,7 +122,7 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 
 	start(1)
 	testkit.Eventually(t, "a spooled audit entry with the first epoch", func() bool {
-		_ = nodes[1].API.DeleteToken(ctx, valid) // fails without a quorum
+		_ = nodes[1].API.Do(ctx, accessapi.DeleteToken, wire.ID{ID: valid}) // fails without a quorum
 		spool, err := os.ReadFile(filepath.Join(nodes[1].Dir, datadir.AuditSpool))
 		return err == nil && strings.Contains(string(spool), `"epoch":"0"`)
 	})
@@ -131,8 +135,8 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 	isDuplicate(1, "orders", "both")
 	pay(1, "both")
 	receipt := pay(1, "separated")
-	check(nil, nodes[1].API.DeleteToken(ctx, revoked))
-	check(nodes[1].API.SignOutAccount(ctx, "bob", api.SignOutAccount{Disable: true, Created: true}))
+	check(nil, nodes[1].API.Do(ctx, accessapi.DeleteToken, wire.ID{ID: revoked}))
+	check(nodes[1].API.Call(ctx, accessapi.SignOutAccountOp, wire.WithNameAndBody("bob", accessapi.SignOutAccount{Disable: true, Created: true})))
 	nodes[1].Apply(strings.ReplaceAll(helloChannel, "/hello", "/ahead"))
 	nodes[1].Apply(strings.ReplaceAll(helloChannel, "/hello", "/separated"))
 	serveAll(t, nodes[1:], "/separated")
@@ -147,7 +151,7 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 	start(0)
 	start(1)
 	await(1, 1)
-	accounts, err := nodes[0].API.Accounts(ctx)
+	accounts, err := nodes[0].API.List(ctx, accessapi.ListAccounts, wire.None{})
 	check(nil, err)
 	if hasToken(0, revoked) || !hasToken(0, valid) || !accounts[1].Disabled || !accounts[2].Disabled {
 		t.Errorf("revoked token exists: %v; valid token exists: %v; accounts: %+v", hasToken(0, revoked), hasToken(0, valid), accounts)
@@ -164,7 +168,7 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 		t.Error("an ID of the separated nodes was accepted again")
 	}
 	nodes[0].Apply(fmt.Sprintf(orders, true))
-	check(nodes[0].API.Resend(ctx, client.Resend{Query: &client.MessageQuery{Unresolved: true}, OverwriteNewer: true}))
+	check(nodes[0].API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: &messageapi.MessageQuery{Unresolved: true}, OverwriteNewer: true})))
 	await(1, 0)
 	start(2)
 	testkit.Eventually(t, "the second merge", func() bool {
@@ -179,10 +183,10 @@ export const pay = service({ name: "pay", handle: (ctx, input) => ({ receipt: ct
 	start(2)
 	odbState(t, nodes[2], "behind")
 	testkit.Eventually(t, "the token", func() bool { return hasToken(2, valid) })
-	check(nil, nodes[0].API.DeleteToken(ctx, valid))
+	check(nil, nodes[0].API.Do(ctx, accessapi.DeleteToken, wire.ID{ID: valid}))
 	testkit.Eventually(t, "its revocation", func() bool { return !hasToken(2, valid) })
 	await(1, 0)
-	check(nodes[0].API.AcceptODB(ctx))
+	check(nodes[0].API.Call(ctx, placementapi.AcceptODB, wire.None{}))
 	odbState(t, nodes[2], "up")
 	await(0, 0)
 }

@@ -15,18 +15,24 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/hostapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/placementapi"
 )
 
 func TestForwardedSetupIsAuditedWithItsAddress(t *testing.T) {
 	t.Parallel()
 	n, address := nodetest.Start(t, nodetest.Options{}), testkit.Address(t)
 	link := client.SetupLink{URLs: []string{"https://" + address}, CA: strings.Repeat("0", 64), Code: "AAAA"}.Text()
-	_, inspectErr := n.API.InspectHost(t.Context(), client.InspectHost{Link: link})
-	if _, err := n.API.ForwardSetup(t.Context(), client.ForwardSetup{Link: link}); err == nil || inspectErr == nil {
+	_, inspectErr := n.API.Call(t.Context(), hostapi.InspectHostOp, wire.WithBody(hostapi.InspectHost{Link: link}))
+	if _, err := n.API.Call(t.Context(), hostapi.ForwardSetupOp, wire.WithBody(hostapi.ForwardSetup{Link: link})); err == nil || inspectErr == nil {
 		t.Fatalf("got %v and %v, want two errors", inspectErr, err)
 	}
 	testkit.Eventually(t, "both entries name the host", func() bool {
-		found, err := n.API.Audit(t.Context(), client.AuditQuery{Subject: "host/" + address})
+		found, err := n.API.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Subject: "host/" + address})
 		return err == nil && len(found.Items) == 2
 	})
 }
@@ -54,23 +60,23 @@ func TestReplacedHostsFormNoSecondCluster(t *testing.T) {
 		whole(t, n)
 	}
 	survivor, lost, witnessDir := nodes[0], nodes[1:], testkit.DataDir(t)
-	token := survivor.JoinToken(client.CreateJoinToken{Witness: true}).Token
+	token := survivor.JoinToken(joinapi.CreateJoinToken{Witness: true}).Token
 	check(witness.Join(t.Context(), witness.Config{Dir: witnessDir, Name: "laptop", Listen: testkit.Address(t), Token: token}))
 	check(lost[0].Stop(), lost[1].Stop())
 	nodetest.Eventually(t, func() error {
-		if _, err := survivor.API.CreateJoinToken(t.Context(), client.CreateJoinToken{}); err == nil || !strings.Contains(err.Error(), "odb group") {
+		if _, err := survivor.API.Call(t.Context(), joinapi.CreateJoinTokenOp, wire.WithBody(joinapi.CreateJoinToken{})); err == nil || !strings.Contains(err.Error(), "odb group") {
 			return errors.Join(errors.New("a change without a quorum does not refer to odb group"), err)
 		}
 		return nil
 	})
 	nodetest.Eventually(t, func() error {
-		_, err := survivor.API.RescueODB(t.Context(), client.RescueODB{Node: survivor.Name})
+		_, err := survivor.API.Call(t.Context(), placementapi.RescueODBOp, wire.WithBody(placementapi.RescueODB{Node: survivor.Name}))
 		return err
 	})
-	check(survivor.API.RemoveNode(t.Context(), lost[0].Name), survivor.API.RemoveNode(t.Context(), lost[1].Name))
-	nodetest.Eventually(t, func() error { return survivor.API.RemoveWitness(t.Context(), "laptop") })
+	check(survivor.API.Do(t.Context(), nodeapi.RemoveNode, wire.Name{Name: lost[0].Name}), survivor.API.Do(t.Context(), nodeapi.RemoveNode, wire.Name{Name: lost[1].Name}))
+	nodetest.Eventually(t, func() error { return survivor.API.Do(t.Context(), joinapi.RemoveWitness, wire.Name{Name: "laptop"}) })
 	gossip := testkit.Address(t)
-	added := nodetest.Join(t, "added", survivor.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"gossip": gossip})
+	added := nodetest.Join(t, "added", survivor.JoinToken(joinapi.CreateJoinToken{}).Token, map[string]string{"gossip": gossip})
 
 	_, err := nodetest.TryStart(t, nodetest.Options{Dir: lost[0].Dir})
 	wantRemoved("start next to the survivor", err)

@@ -12,11 +12,16 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqliteuri"
 )
@@ -72,7 +77,7 @@ func TestReplicaThatMissedARevocation(t *testing.T) {
 	a.Deploy("hello", helloV1)
 	a.Apply(helloChannel)
 	a.Apply(scheduleTo(t, folderAt(t.TempDir()), leapDays))
-	join := a.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	join := a.JoinToken(joinapi.CreateJoinToken{Uses: 2}).Token
 	b, c := nodetest.Join(t, "b", join, fixedPorts()), nodetest.Join(t, "c", join, fixedPorts())
 	restart := func(n *nodetest.Node) *nodetest.Node { return nodetest.Start(t, nodetest.Options{Dir: n.Dir}) }
 	awaitODB := func(nodes ...*nodetest.Node) {
@@ -84,12 +89,12 @@ func TestReplicaThatMissedARevocation(t *testing.T) {
 	}
 	awaitODB(a, b, c)
 	const password = "correct horse battery"
-	_, err := a.API.CreateAccount(ctx, client.CreateAccount{Name: "ada", Role: odb.Admin, Password: password})
+	_, err := a.API.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ada", Role: odb.Admin, Password: password}))
 	check(err)
-	token, err := a.API.CreateToken(ctx, client.CreateToken{Account: "ada", NoExpiry: true})
+	token, err := a.API.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "ada", NoExpiry: true}))
 	check(err)
 	useToken := func(n *nodetest.Node) error {
-		_, err := nodetest.NewClient(t, n.Control, n.CA, token.Secret).Me(ctx)
+		_, err := nodetest.NewClient(t, n.Control, n.CA, token.Secret).Call(ctx, signinapi.GetMe, wire.None{})
 		return err
 	}
 	requireRevoked := func(nodes ...*nodetest.Node) {
@@ -101,7 +106,7 @@ func TestReplicaThatMissedARevocation(t *testing.T) {
 	awaitComparison := func(through *nodetest.Node, level, message string) {
 		t.Helper()
 		nodetest.Eventually(t, func() error {
-			report, err := through.API.CheckODB(ctx)
+			report, err := through.API.Call(ctx, placementapi.CheckODB, wire.None{})
 			found := slices.DeleteFunc(report.Findings, func(f odb.Finding) bool { return f.Check != "comparison" })
 			if err != nil || len(found) != 1 || found[0].Level != level || found[0].Message != message {
 				return fmt.Errorf("the check found %+v: %w", found, err)
@@ -113,7 +118,7 @@ func TestReplicaThatMissedARevocation(t *testing.T) {
 		t.Helper()
 		for _, n := range nodes {
 			testkit.Eventually(t, fmt.Sprintf("%d findings on %s", want, n.Name), func() bool {
-				return want == len(slices.DeleteFunc(status(t, n).Health.Findings, func(f client.Finding) bool {
+				return want == len(slices.DeleteFunc(status(t, n).Health.Findings, func(f healthapi.Finding) bool {
 					return f.Severity != "critical" || f.Name != "b" || f.Message != "The ODB replica on b differs from the majority in odb_token."
 				}))
 			})
@@ -126,7 +131,7 @@ func TestReplicaThatMissedARevocation(t *testing.T) {
 	tokens := inReplicaFile(t, folder, "", tokensAsSQL)
 	b = restart(b)
 	awaitODB(a, b, c)
-	_, err = a.API.SignOutAccount(ctx, "ada", api.SignOutAccount{})
+	_, err = a.API.Call(ctx, accessapi.SignOutAccountOp, wire.WithNameAndBody("ada", accessapi.SignOutAccount{}))
 	check(err)
 	requireRevoked(a, b, c)
 	check(b.Stop())
@@ -134,7 +139,7 @@ func TestReplicaThatMissedARevocation(t *testing.T) {
 	b = restart(b)
 	awaitODB(a, b, c)
 	accepted := useToken(b) == nil
-	if g, err := b.API.ODBGroup(ctx); err != nil || !accepted && len(g.Comparison.Differences) == 0 { // unless a scheduled comparison was faster
+	if g, err := b.API.Call(ctx, placementapi.ShowODBGroup, wire.None{}); err != nil || !accepted && len(g.Comparison.Differences) == 0 { // unless a scheduled comparison was faster
 		t.Fatalf("b does not accept the revoked token, so the test shows nothing: %v", err)
 	}
 
@@ -147,41 +152,41 @@ func TestReplicaThatMissedARevocation(t *testing.T) {
 	requireRevoked(b)
 	_, err = b.API.Backup(ctx, phrase, io.Discard)
 	kittest.WantProblem(t, err, http.StatusConflict, "differs from the majority")
-	_, err = b.API.RunBackup(ctx, "nightly")
+	_, err = b.API.Call(ctx, backupapi.RunBackup, wire.Name{Name: "nightly"})
 	kittest.WantProblem(t, err, http.StatusConflict, "differs from the majority")
 	_, err = b.API.CopyODB(ctx, "sqlite:copy.sqlite", nil)
 	kittest.WantProblem(t, err, http.StatusConflict, "differs from the majority")
 	b.Apply(nodetest.HelloAt("/outvoted"))
 
 	cluster := status(t, a).Cluster
-	_, err = a.API.RepairODB(ctx, client.RepairODB{Node: "b"})
+	_, err = a.API.Call(ctx, placementapi.RepairODBOp, wire.WithBody(placementapi.RepairODB{Node: "b"}))
 	kittest.WantProblem(t, err, http.StatusUnprocessableEntity, "confirm")
-	_, err = a.API.RepairODB(ctx, client.RepairODB{Node: "c", Cluster: cluster})
+	_, err = a.API.Call(ctx, placementapi.RepairODBOp, wire.WithBody(placementapi.RepairODB{Node: "c", Cluster: cluster}))
 	kittest.WantProblem(t, err, http.StatusConflict, "no difference")
 	check(c.Stop())
-	_, err = a.API.RepairODB(ctx, client.RepairODB{Node: "b", Cluster: cluster})
+	_, err = a.API.Call(ctx, placementapi.RepairODBOp, wire.WithBody(placementapi.RepairODB{Node: "b", Cluster: cluster}))
 	kittest.WantProblem(t, err, http.StatusConflict, "would lose its quorum")
 
 	check(a.Stop())
 	testkit.Eventually(t, "b to lose the quorum", func() bool { return status(t, b).ODB.State == "down" }) // with the local token
 	requireRevoked(b)
 	serveAll(t, []*nodetest.Node{b}, "/hello")
-	me, err := nodetest.NewClient(t, b.Control, b.CA, "").SignIn(ctx, client.SignIn{Account: "ada", Password: password, Token: true})
+	me, err := nodetest.NewClient(t, b.Control, b.CA, "").Call(ctx, signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Account: "ada", Password: password, Token: true}))
 	if err != nil || me.OutageNode != "b" {
 		t.Fatalf("sign-in without a quorum: %+v, %v", me, err)
 	}
-	var plan client.RescuedODB
+	var plan placementapi.RescuedODB
 	testkit.Succeeds(t, func() (err error) { // b must first notice that its leader is gone
-		plan, err = b.API.PlanRescue(ctx)
+		plan, err = b.API.Call(ctx, placementapi.PlanRescue, wire.None{})
 		return err
 	})
-	if !slices.ContainsFunc(plan.Risks, func(r client.RescueRisk) bool { return r.Code == "outvoted" }) {
+	if !slices.ContainsFunc(plan.Risks, func(r placementapi.RescueRisk) bool { return r.Code == "outvoted" }) {
 		t.Errorf("the plan of a rescue does not mention the difference: %+v", plan)
 	}
 	a, c = restart(a), restart(c)
 	awaitODB(a, b, c)
 
-	repaired, err := b.API.RepairODB(ctx, client.RepairODB{Node: "b", Cluster: cluster})
+	repaired, err := b.API.Call(ctx, placementapi.RepairODBOp, wire.WithBody(placementapi.RepairODB{Node: "b", Cluster: cluster}))
 	if err != nil || !slices.Equal(repaired.Tables, []string{"odb_token"}) {
 		t.Fatalf("the repair: %+v, %v", repaired, err)
 	}

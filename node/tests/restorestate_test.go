@@ -12,6 +12,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -27,7 +29,7 @@ type reservation struct{ Fence, Count int64 }
 func reserve(t *testing.T, n *nodetest.Node, article string) (r reservation) {
 	t.Helper()
 	testkit.Eventually(t, "Redis is available", func() bool {
-		s, err := n.API.Status(t.Context())
+		s, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		return err == nil && s.Redis.State == "up"
 	})
 	a, err := n.API.Invoke(t.Context(), "stock.reserve", json.RawMessage(`"`+article+`"`), "")

@@ -7,6 +7,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 const echoChannel = "kind: channel\nname: echo\nspec: {method: GET, path: /echo, service: signalbox.echo}\n"
@@ -24,10 +27,10 @@ func TestRoles(t *testing.T) {
 			t.Errorf("%s: answered %d %s, want %d", roles, a.Status, a.Body, want.status)
 		}
 		testkit.Eventually(t, "the schedule is known", func() bool {
-			s, err := n.API.Schedule(t.Context())
+			s, err := n.API.Call(t.Context(), jobapi.GetSchedule, wire.None{})
 			return err == nil && slices.Contains(s.Candidates, "test") == want.leads && (s.Leader == "test") == want.leads
 		})
-		nodes, err := n.API.Nodes(t.Context())
+		nodes, err := n.API.List(t.Context(), statusapi.ListNodes, wire.None{})
 		if err != nil || len(nodes) != 1 || !nodes[0].Ready || !slices.Contains(nodes[0].Roles, roles) {
 			t.Errorf("%s: the node is shown as %+v, %v", roles, nodes, err)
 		}

@@ -14,6 +14,9 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // manyKeys are n API keys, key000 with the text secret-key-000 and so on, and the
@@ -28,8 +31,8 @@ func manyKeys(n int) string {
 }
 
 // onePart asks for the next part of a rotation.
-func onePart(ctx context.Context, api *client.Client, key string) (client.Rotation, error) {
-	return api.RotateKeys(ctx, client.RotateKeys{Key: key})
+func onePart(ctx context.Context, api *client.Client, key string) (keyapi.Rotation, error) {
+	return api.Call(ctx, keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{Key: key}))
 }
 
 // While keys are rotated under load, every request is let in by its sealed key,
@@ -96,7 +99,7 @@ spec: {method: GET, path: /far, service: far.call, security: [key000, key149]}
 			return fmt.Errorf("only %d requests", good.Load())
 		})
 	}
-	if _, err := n.API.ForgetKeys(t.Context(), client.ForgetKeys{}); err != nil {
+	if _, err := n.API.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{})); err != nil {
 		t.Error(err)
 	}
 	stop()
@@ -117,7 +120,7 @@ func TestRotateKilled(t *testing.T) {
 	dir := filepath.Join(testkit.DataDir(t), "node")
 	p := nodetest.Up(t, binary, dir)
 	yaml := manyKeys(350) + "---\nkind: channel\nname: c\nspec: {method: GET, path: /c, service: signalbox.echo, security: [key000, key349]}\n"
-	if _, err := p.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "f", Text: yaml}}}); err != nil {
+	if _, err := p.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "f", Text: yaml}}})); err != nil {
 		t.Fatal(err)
 	}
 	open := func(p *nodetest.Process) {
@@ -142,7 +145,7 @@ func TestRotateKilled(t *testing.T) {
 		<-killed
 		p = nodetest.Up(t, binary, dir)
 		open(p)
-		l, err := p.API.Secrets(t.Context())
+		l, err := p.API.Call(t.Context(), keyapi.ListSecrets, wire.None{})
 		if err != nil || len(l.Keys) != 2 || l.Keys[1].ID != first.Key {
 			t.Errorf("after kill %d: %+v, %v", kills, l.Keys, err)
 		}
@@ -166,7 +169,7 @@ func TestRotateKilled(t *testing.T) {
 		}
 	}
 	open(p)
-	if _, err := p.API.ForgetKeys(t.Context(), client.ForgetKeys{}); err != nil {
+	if _, err := p.API.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{})); err != nil {
 		t.Error(err)
 	}
 	if err := p.Stop(); err != nil {

@@ -13,11 +13,16 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/rehearsalapi"
+	"signalbox.internal/node/wire/supportapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 // sampledCode is a service that responds with its input and a version, so that each sample differs in a rehearsal.
@@ -30,12 +35,12 @@ export const echo = service({ name: "sampled.echo", handle: (ctx, input) => {
 // awaitSamples rehearses a new version of sampledCode until the result has the wanted counts and text.
 func awaitSamples(t *testing.T, n *nodetest.Node, want rehearsalapi.Counts, text string) {
 	t.Helper()
-	proposed := client.NewPackage("sampled", map[string][]byte{"main.ts": fmt.Appendf(nil, sampledCode, 9)})
+	proposed := api.NewPackage("sampled", map[string][]byte{"main.ts": fmt.Appendf(nil, sampledCode, 9)})
 	nodetest.Eventually(t, func() error {
-		r, err := client.Call(t.Context(), n.API, rehearsalapi.StartRehearsal, wire.Body[rehearsalapi.Request]{Body: rehearsalapi.Request{Packages: []client.Package{proposed}}})
+		r, err := n.API.Call(t.Context(), rehearsalapi.StartRehearsal, wire.WithBody(rehearsalapi.Request{Packages: []api.Package{proposed}}))
 		testkit.Eventually(t, "the rehearsal finishes", func() bool {
 			if err == nil {
-				r, err = client.Call(t.Context(), n.API, rehearsalapi.ShowRehearsal, rehearsalapi.IDInput{ID: r.ID})
+				r, err = n.API.Call(t.Context(), rehearsalapi.ShowRehearsal, rehearsalapi.IDInput{ID: r.ID})
 			}
 			return r.State != rehearsalapi.Running
 		})
@@ -66,14 +71,14 @@ func TestSamplesOverTime(t *testing.T) {
 
 	// Neither a resend nor a rehearsal adds a sample, which would evict the one with the IBAN.
 	n.Deploy("sampled", fmt.Sprintf(sampledCode, 2))
-	failed := kittest.Must(n.API.Messages(ctx, client.MessageQuery{Outcome: []string{"failed"}}))(t).Items[0]
-	if resent := kittest.Must(n.API.Resend(ctx, client.Resend{IDs: []string{failed.ID}}))(t); resent.Items[0].Outcome != "done" {
+	failed := kittest.Must(n.API.Call(ctx, messageapi.ListMessages, messageapi.MessageQuery{Outcome: []string{"failed"}}))(t).Items[0]
+	if resent := kittest.Must(n.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{failed.ID}})))(t); resent.Items[0].Outcome != "done" {
 		t.Fatalf("the resend: %+v", resent)
 	}
 
-	orders := kittest.Must(n.API.Definition(ctx, "channel", "orders"))(t)
-	kittest.Must(n.API.RenameDefinition(ctx, orders, client.RenameDefinition{Name: "renamed"}))(t)
-	kittest.Must(n.API.RotateKeys(ctx, client.RotateKeys{}))(t)
+	orders := kittest.Must(n.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "orders"}))(t)
+	kittest.Must(n.API.RenameDefinition(ctx, orders, definitionapi.RenameDefinition{Name: "renamed"}))(t)
+	kittest.Must(n.API.Call(ctx, keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{})))(t)
 	kittest.Check(t, n.Stop())
 	n = nodetest.Start(t, nodetest.Options{Dir: dir})
 	awaitSamples(t, n, rehearsalapi.Counts{Different: 3}, `"renamed"`)
@@ -82,7 +87,7 @@ func TestSamplesOverTime(t *testing.T) {
 	define("renamed", "samples: 3, redact: [iban]")
 	awaitSamples(t, n, rehearsalapi.Counts{Different: 2, NotRehearsed: 1}, rehearsalapi.ReasonRedacted)
 
-	renamed := kittest.Must(n.API.Definition(ctx, "channel", "renamed"))(t)
+	renamed := kittest.Must(n.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "renamed"}))(t)
 	kittest.Must(n.API.DeleteDefinition(ctx, renamed, ""))(t)
 	define("renamed", "samples: 4")
 	awaitSamples(t, n, rehearsalapi.Counts{}, rehearsalapi.ReasonNoSamples)
@@ -100,11 +105,11 @@ func TestSamplesOverTime(t *testing.T) {
 // wantSamplesHidden checks that a search, the support bundle and the samples' file do not reveal "hush-".
 func wantSamplesHidden(t *testing.T, n *nodetest.Node, dir string) {
 	t.Helper()
-	if found := kittest.Must(n.API.Messages(t.Context(), client.MessageQuery{Search: "hush-"}))(t); len(found.Items) > 0 {
+	if found := kittest.Must(n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Search: "hush-"}))(t); len(found.Items) > 0 {
 		t.Errorf("a search found %+v", found.Items)
 	}
 	kittest.WantNoText(t, kittest.Read(t, testkit.Glob(t, dir, "data/messages/samples/*")[0]), "hush-")
-	archive := kittest.Must(n.API.Support(t.Context()))(t)
+	archive := kittest.Must(n.API.Fetch(t.Context(), supportapi.Support, supportapi.BundleInput{}))(t)
 	bundle := kittest.Must(zip.NewReader(bytes.NewReader(archive), int64(len(archive))))(t)
 	for _, f := range bundle.File {
 		kittest.WantNoText(t, string(kittest.Must(fs.ReadFile(bundle, f.Name))(t)), "hush-")
@@ -127,7 +132,7 @@ func TestSamplesOfTransports(t *testing.T) {
 	}
 	n.Do(http.MethodPost, "/async", `"by-async"`)
 	openSocket(t, n.Traffic+"/socket").send(`"by-socket"`).expect("by-socket")
-	kittest.Must(n.API.Publish(t.Context(), "orders", client.Publish{Body: []byte(`"by-topic"`)}))(t)
+	kittest.Must(n.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("orders", topicapi.Publish{Body: []byte(`"by-topic"`)})))(t)
 	for name, address := range map[string]string{"direct": direct, "queued": queued} {
 		var conn net.Conn
 		nodetest.Eventually(t, func() (err error) {
@@ -141,7 +146,7 @@ func TestSamplesOfTransports(t *testing.T) {
 		awaitSamples(t, n, rehearsalapi.Counts{Different: 5}, "by-"+name)
 	}
 
-	topic := kittest.Must(n.API.Definition(t.Context(), "channel", "topic"))(t)
-	kittest.Must(n.API.PurgeSubscription(t.Context(), topic.ID))(t)
+	topic := kittest.Must(n.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "topic"}))(t)
+	kittest.Must(n.API.Call(t.Context(), topicapi.PurgeSubscription, topicapi.PurgeSubscriptionInput{ID: topic.ID}))(t)
 	awaitSamples(t, n, rehearsalapi.Counts{Different: 4}, rehearsalapi.ReasonNoSamples)
 }

@@ -13,9 +13,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -51,7 +55,7 @@ func TestCredentialsInClearAreSealed(t *testing.T) {
 	var revisions []int64
 	for _, value := range []string{"one", "two"} {
 		text := `{"kind":"outgoing","name":"far","spec":{"url":"` + far.URL + `/base?v=1","allow":["127.0.0.0/8"],"ping_every":"0s","headers":{"X-Plain":"` + value + `","Accept":"text/csv"},"query":{"plain":"q"}}}`
-		applied, err := p.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "f.json", Text: text}}})
+		applied, err := p.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "f.json", Text: text}}}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -69,16 +73,16 @@ func TestCredentialsInClearAreSealed(t *testing.T) {
 	if err != nil || !strings.Contains(string(export), "Accept: text/csv") || !strings.Contains(string(export), "Authorization: sealed:o1.") {
 		t.Errorf("the export is %s, %v", export, err)
 	}
-	if again, err := p.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "f", Text: string(export)}}}); err != nil || len(again.Changes) > 0 {
+	if again, err := p.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "f", Text: string(export)}}})); err != nil || len(again.Changes) > 0 {
 		t.Errorf("the export applied again gives %+v, %v", again, err)
 	}
-	if report, err := p.API.CheckODB(t.Context()); err != nil || report.Worst() == odb.FindingFault {
+	if report, err := p.API.Call(t.Context(), placementapi.CheckODB, wire.None{}); err != nil || report.Worst() == odb.FindingFault {
 		t.Errorf("the ODB is %+v, %v", report, err)
 	}
 	wants := func(authorization string) {
 		t.Helper()
 		testkit.Succeeds(t, func() error { // a ping that the node sent earlier may arrive after this one
-			if _, err := p.API.Ping(t.Context(), "far"); err != nil {
+			if _, err := p.API.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "far"}); err != nil {
 				return err
 			}
 			r := <-asked
@@ -92,7 +96,7 @@ func TestCredentialsInClearAreSealed(t *testing.T) {
 		})
 	}
 	wants("Bearer hush-old-02")
-	if _, err := p.API.Rollback(t.Context(), client.RollbackRequest{Revision: revisions[0]}); err != nil {
+	if _, err := p.API.Call(t.Context(), revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: revisions[0]})); err != nil {
 		t.Fatal(err)
 	}
 	wants("Bearer hush-old-01")

@@ -15,14 +15,20 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 // authenticator is the account ann with its enrollment. Its codes come from oathtool.
 type authenticator struct {
-	client.Enrollment
+	base.Enrollment
 	t *testing.T
 }
 
@@ -34,11 +40,11 @@ func enrollAnn(t *testing.T, n *nodetest.Node) authenticator {
 	if _, err := exec.LookPath("oathtool"); err != nil {
 		testkit.Missing(t, "oathtool is not installed")
 	}
-	if _, err := n.API.CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: "admin", Password: annsPassword}); err != nil {
+	if _, err := n.API.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: "admin", Password: annsPassword})); err != nil {
 		t.Fatal(err)
 	}
 	nodetest.Eventually(t, func() error { // until every member has announced its features
-		_, err := n.API.RequireSecondFactor(t.Context(), "ann", client.RequireSecondFactor{Required: true})
+		_, err := n.API.Call(t.Context(), accessapi.RequireSecondFactorOp, wire.WithNameAndBody("ann", accessapi.RequireSecondFactor{Required: true}))
 		return err
 	})
 	a := authenticator{t: t}
@@ -58,7 +64,7 @@ func (a authenticator) code(ahead time.Duration) string {
 }
 
 func (a authenticator) signIn(n *nodetest.Node, code string) error {
-	_, err := nodetest.NewClient(a.t, n.Control, n.CA, "").SignIn(a.t.Context(), client.SignIn{Account: "ann", Password: annsPassword, Code: code, Ticket: a.Ticket})
+	_, err := nodetest.NewClient(a.t, n.Control, n.CA, "").Call(a.t.Context(), signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Account: "ann", Password: annsPassword, Code: code, Ticket: a.Ticket}))
 	return err
 }
 
@@ -69,9 +75,9 @@ func (a authenticator) accepted(err error) {
 	}
 }
 
-func (a authenticator) rejected(err error, status int) *client.Problem {
+func (a authenticator) rejected(err error, status int) *api.Problem {
 	a.t.Helper()
-	p, ok := errors.AsType[*client.Problem](err)
+	p, ok := errors.AsType[*api.Problem](err)
 	if !ok || p.Status != status {
 		a.t.Fatalf("got %v, want the status %d", err, status)
 	}
@@ -82,7 +88,7 @@ func TestSecondFactorInAReplicatedCluster(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"network": "bench", "odb": "replicated", "cluster": "acme", "service_memory": "48MiB"}})
-	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)}
+	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)}
 	kittest.AwaitMembers(t, nodes...)
 	ann := enrollAnn(t, first)
 	for _, code := range []string{ann.code(30 * time.Second), ann.RecoveryCodes[0]} {
@@ -104,7 +110,7 @@ func TestSecondFactorInAReplicatedCluster(t *testing.T) {
 	if r, err := onePart(t.Context(), first.API, ""); err != nil || !r.Finished || len(r.Failed) > 0 {
 		t.Fatalf("rotate keys: %+v, %v", r, err)
 	}
-	_, err := first.API.ForgetKeys(t.Context(), client.ForgetKeys{})
+	_, err := first.API.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{}))
 	ann.accepted(err)
 	ann.accepted(ann.signIn(nodes[1], ann.RecoveryCodes[1]))
 
@@ -136,8 +142,8 @@ func TestSecondFactorSurvivesODBOutageAndKeyReplacement(t *testing.T) {
 	odbState(t, n, "up")
 	ann.rejected(ann.signIn(n, code), http.StatusUnauthorized)
 
-	replaceKeys(t, n, client.ReplaceKeys{})
-	_, err := nodetest.NewClient(t, n.Control, n.CA, n.Token).ForgetKeys(t.Context(), client.ForgetKeys{})
+	replaceKeys(t, n, keyapi.ReplaceKeys{})
+	_, err := nodetest.NewClient(t, n.Control, n.CA, n.Token).Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{}))
 	ann.accepted(err)
 	ann.accepted(ann.signIn(n, ann.RecoveryCodes[0]))
 }

@@ -15,9 +15,14 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/signinapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -161,27 +166,27 @@ func (s *hush) plant(secrets []string, definitions string) {
 			s.t.Fatal(err)
 		}
 	}
-	_, err := api.Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "f", Text: definitions}}})
+	_, err := api.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "f", Text: definitions}}}))
 	fail(err)
 	const v1 = "/api/v1"
 	s.do("POST", v1+"/apply", `{"documents":[{"name":"f","text":"kind: security\nname: [hush-bad-06\n"}]}`, s.p.Token)
 	s.do("PUT", v1+"/definitions/security/basic", `{"spec":{"type":"basic","username":"u","password":"hush-lost-07","nope":1}}`, s.p.Token)
 	s.do("GET", v1+"/me", "", "hush-token-08")
 	s.do("POST", v1+"/claim", `{"code":"HUSH","password":"hush-claim-09"}`, "")
-	claimed, err := api.Claim(ctx, client.Claim{Code: s.p.Claim, Password: "hush-claim-10"})
+	claimed, err := api.Call(ctx, signinapi.ClaimOp, wire.WithBody(signinapi.Claim{Code: s.p.Claim, Password: "hush-claim-10"}))
 	fail(err)
 	s.do("POST", v1+"/claim", `{"code":"`+s.p.Claim+`","password":"hush-claim-10"}`, "")
-	_, err = api.CreateAccount(ctx, client.CreateAccount{Name: "ann", Role: odb.Developer, Password: "hush-account-11"})
+	_, err = api.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Developer, Password: "hush-account-11"}))
 	fail(err)
 	for range 12 { // until it is locked
 		s.do("POST", v1+"/session", `{"account":"ann","password":"hush-wrong-12"}`, "")
 	}
-	token, err := api.CreateToken(ctx, client.CreateToken{Account: "ann", NoExpiry: true})
+	token, err := api.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "ann", NoExpiry: true}))
 	fail(err)
 	s.secrets = append(s.secrets, claimed.Token, token.Secret)
-	rotation, err := api.RotateKeys(ctx, client.RotateKeys{})
+	rotation, err := api.Call(ctx, keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{}))
 	fail(err)
-	_, err = api.RotateKeys(ctx, client.RotateKeys{Key: rotation.Key})
+	_, err = api.Call(ctx, keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{Key: rotation.Key}))
 	fail(err)
 	for _, header := range [][2]string{
 		{"X-API-Key", "hush-apikey-02"},
@@ -207,7 +212,7 @@ func (s *hush) plant(secrets []string, definitions string) {
 // walk asks every address that the API's description knows.
 func (s *hush) walk() {
 	s.t.Helper()
-	text, err := s.p.API.OpenAPI(s.t.Context())
+	text, err := s.p.API.Fetch(s.t.Context(), statusapi.OpenAPI, wire.None{})
 	if err != nil {
 		s.t.Fatal(err)
 	}

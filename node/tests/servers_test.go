@@ -13,8 +13,13 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // logText is a log that may be read while it is written.
@@ -58,8 +63,8 @@ func TestODBOnServers(t *testing.T) {
 			greet(t, n)
 			odbIs(t, n, "down", scheme, where) // the token is taken as it was last read
 			nodetest.Eventually(t, func() error {
-				_, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "x.yaml", Text: helloChannel}}})
-				p, ok := errors.AsType[*client.Problem](err)
+				_, err := n.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "x.yaml", Text: helloChannel}}}))
+				p, ok := errors.AsType[*api.Problem](err)
 				if !ok || p.Status != http.StatusServiceUnavailable || strings.Contains(err.Error(), s.Password) {
 					t.Fatalf("without its ODB the admin API says %v, want 503", err)
 				}
@@ -68,16 +73,16 @@ func TestODBOnServers(t *testing.T) {
 				}
 				return nil
 			})
-			_, err := n.API.Rollback(t.Context(), client.RollbackRequest{Revision: 1})
-			if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusServiceUnavailable {
+			_, err := n.API.Call(t.Context(), revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: 1}))
+			if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusServiceUnavailable {
 				t.Errorf("without its ODB a change says %v, want 503", err)
 			}
 			s.Start()
 			odbUp(t, n, scheme, where)
 			greet(t, n)
 			nodetest.Eventually(t, func() error { // what was tried meanwhile is in the audit log
-				l, err := n.API.Audit(t.Context(), client.AuditQuery{Action: "rollback"})
-				if err == nil && (len(l.Items) == 0 || !strings.HasSuffix(l.Items[0].Detail, "written late; 503: "+client.CodeUnavailable)) {
+				l, err := n.API.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Action: "rollback"})
+				if err == nil && (len(l.Items) == 0 || !strings.HasSuffix(l.Items[0].Detail, "written late; 503: "+api.CodeUnavailable)) {
 					err = fmt.Errorf("the audit log has %+v", l.Items)
 				}
 				return err
@@ -116,7 +121,7 @@ func odbUp(t *testing.T, n *nodetest.Node, kind, where string) {
 func odbIs(t *testing.T, n *nodetest.Node, state, kind, where string) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		s, err := n.API.Status(t.Context())
+		s, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err == nil && (s.ODB.Kind != kind || s.ODB.Where != where || s.ODB.State != state) {
 			err = fmt.Errorf("the ODB is %+v, want %s at %s, %s", s.ODB, kind, where, state)
 		}

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/definitionapi"
 )
 
 const sharedState = `kind: cache
@@ -78,7 +79,7 @@ func TestStateManual(t *testing.T) {
 		}
 	}
 	for kind, name := range map[string]string{"dictionary": "countries", "cache": "rates"} {
-		used, err := n.API.References(t.Context(), kind, name)
+		used, err := n.API.List(t.Context(), definitionapi.ListReferences, definitionapi.Key{Kind: kind, Name: name})
 		if err != nil || len(used) != 1 || used[0].Kind != "service" || !strings.HasPrefix(used[0].Name, "shop.") || used[0].Code == "" {
 			t.Errorf("%s %s is used by %+v, %v", kind, name, used, err)
 		}

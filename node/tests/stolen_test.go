@@ -16,12 +16,18 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/signinapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -94,14 +100,14 @@ func (s *thief) call(n *nodetest.Node) error {
 }
 
 // replaceKeys replaces the keys of a cluster and returns when that is done.
-func replaceKeys(t *testing.T, n *nodetest.Node, in client.ReplaceKeys) client.KeyReplacement {
+func replaceKeys(t *testing.T, n *nodetest.Node, in keyapi.ReplaceKeys) keyapi.KeyReplacement {
 	t.Helper()
-	now, err := n.API.ReplaceKeys(t.Context(), in)
+	now, err := n.API.Call(t.Context(), keyapi.ReplaceKeysOp, wire.WithBody(in))
 	if err != nil {
 		t.Fatal(err)
 	}
 	nodetest.Eventually(t, func() error {
-		now, err = nodetest.NewClient(t, n.Control, n.CA, n.Token).KeyReplacement(t.Context())
+		now, err = nodetest.NewClient(t, n.Control, n.CA, n.Token).Call(t.Context(), keyapi.GetKeyReplacement, wire.None{})
 		if err == nil && !now.Over() {
 			err = fmt.Errorf("it is at %+v", now)
 		}
@@ -116,11 +122,11 @@ func TestStolenBox(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	first.Apply(withPartner)
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
-	third := nodetest.Join(t, "third", first.JoinToken(client.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)
+	third := nodetest.Join(t, "third", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	kittest.AwaitMembers(t, first, second, third)
-	robbed := steal(t, third, first.JoinToken(client.CreateJoinToken{}).Token)
-	program, err := first.API.CreateToken(t.Context(), client.CreateToken{Account: "admin", NoExpiry: true})
+	robbed := steal(t, third, first.JoinToken(joinapi.CreateJoinToken{}).Token)
+	program, err := first.API.Call(t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "admin", NoExpiry: true}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -131,7 +137,7 @@ func TestStolenBox(t *testing.T) {
 		t.Fatal(err)
 	}
 	load := keepCalling(t, first, second)
-	done := replaceKeys(t, first, client.ReplaceKeys{Without: []string{"third"}})
+	done := replaceKeys(t, first, keyapi.ReplaceKeys{Without: []string{"third"}})
 	served, failed := load()
 	if len(failed) > 0 || served == 0 {
 		t.Errorf("of %d requests failed %d: %.300s", served, len(failed), failed)
@@ -139,17 +145,17 @@ func TestStolenBox(t *testing.T) {
 	t.Logf("replaced in %s, %d requests: %+v", done.Ended.Sub(done.Begun), served, done)
 	robbed.isRefused(first, second)
 	first.API = nodetest.NewClient(t, first.Control, first.CA, first.Token)
-	if _, err := nodetest.NewClient(t, first.Control, first.CA, program.Secret).Me(t.Context()); err == nil {
+	if _, err := nodetest.NewClient(t, first.Control, first.CA, program.Secret).Call(t.Context(), signinapi.GetMe, wire.None{}); err == nil {
 		t.Error("an access token from before is still good")
 	}
 	nodetest.Eventually(t, func() error {
-		s, err := first.API.Status(t.Context())
+		s, err := first.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err == nil && (s.Nodes.Up != 2 || !s.Level) {
 			err = fmt.Errorf("the status is %+v", s)
 		}
 		return err
 	})
-	fourth := nodetest.Join(t, "fourth", first.JoinToken(client.CreateJoinToken{}).Token)
+	fourth := nodetest.Join(t, "fourth", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	if a := fourth.Do("GET", "/c", "", "X-API-Key", "secret-of-the-partner"); a.Status != http.StatusOK {
 		t.Errorf("a node that joined afterwards answers %d %s", a.Status, a.Body)
 	}
@@ -242,35 +248,35 @@ func TestReplaceKeysWithoutANode(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	if err := second.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	_, err := first.API.ReplaceKeys(t.Context(), client.ReplaceKeys{})
-	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusConflict || !strings.Contains(p.Detail, "second") {
+	_, err := first.API.Call(t.Context(), keyapi.ReplaceKeysOp, wire.WithBody(keyapi.ReplaceKeys{}))
+	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusConflict || !strings.Contains(p.Detail, "second") {
 		t.Errorf("though a node is off: %v", err)
 	}
-	if now, err := first.API.KeyReplacement(t.Context()); err != nil || now.State != client.ReplacementNone {
+	if now, err := first.API.Call(t.Context(), keyapi.GetKeyReplacement, wire.None{}); err != nil || now.State != keyapi.ReplacementNone {
 		t.Errorf("something has happened: %+v, %v", now, err)
 	}
 	second = nodetest.Start(t, nodetest.Options{Dir: second.Dir})
-	var begun client.KeyReplacement
+	var begun keyapi.KeyReplacement
 	nodetest.Eventually(t, func() (err error) { // they hear each other again
-		begun, err = first.API.ReplaceKeys(t.Context(), client.ReplaceKeys{KeepTokens: true})
+		begun, err = first.API.Call(t.Context(), keyapi.ReplaceKeysOp, wire.WithBody(keyapi.ReplaceKeys{KeepTokens: true}))
 		return err
 	})
 	if err := second.Stop(); err != nil {
 		t.Fatal(err)
 	}
 	nodetest.Eventually(t, func() error {
-		s, err := nodetest.NewClient(t, first.Control, first.CA, first.Token).Status(t.Context())
+		s, err := nodetest.NewClient(t, first.Control, first.CA, first.Token).Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err == nil && !strings.Contains(strings.Join(s.Warnings, "\n"), "--without second") {
 			err = fmt.Errorf("the warnings are %q", s.Warnings)
 		}
 		return err
 	})
 	first.API = nodetest.NewClient(t, first.Control, first.CA, first.Token)
-	if done := replaceKeys(t, first, client.ReplaceKeys{Without: []string{"second"}}); done.ID != begun.ID || done.Tokens != 0 {
+	if done := replaceKeys(t, first, keyapi.ReplaceKeys{Without: []string{"second"}}); done.ID != begun.ID || done.Tokens != 0 {
 		t.Errorf("it did not go on: %+v", done)
 	}
 	if _, err := nodetest.TryStart(t, nodetest.Options{Dir: second.Dir}); err == nil || !strings.Contains(err.Error(), "removed") {

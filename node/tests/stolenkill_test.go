@@ -13,6 +13,11 @@ import (
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // boxes are three nodes that keep their ODB themselves, as processes.
@@ -42,7 +47,7 @@ func threeBoxes(t *testing.T) *boxes {
 	}
 	b.running = []*nodetest.Process{b.up(0)}
 	b.admin = b.running[0].Token
-	token, err := b.running[0].API.CreateJoinToken(t.Context(), client.CreateJoinToken{Uses: 2})
+	token, err := b.running[0].API.Call(t.Context(), joinapi.CreateJoinTokenOp, wire.WithBody(joinapi.CreateJoinToken{Uses: 2}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -62,7 +67,7 @@ func (b *boxes) ask(i int) *client.Client {
 }
 
 // driver is the box that carries a replacement on.
-func (*boxes) driver(now client.KeyReplacement) (i int) {
+func (*boxes) driver(now keyapi.KeyReplacement) (i int) {
 	if _, err := fmt.Sscanf(now.Driver, "box%d", &i); err != nil {
 		return 0
 	}
@@ -76,13 +81,13 @@ func TestReplaceKeysKilled(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	b := threeBoxes(t)
-	partner := client.Document{Name: "f", Text: withPartner}
-	if _, err := b.ask(0).Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{partner}}); err != nil {
+	partner := projectapi.Document{Name: "f", Text: withPartner}
+	if _, err := b.ask(0).Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{partner}})); err != nil {
 		t.Fatal(err)
 	}
-	var now client.KeyReplacement
+	var now keyapi.KeyReplacement
 	nodetest.Eventually(t, func() (err error) { // all hear each other
-		now, err = b.ask(0).ReplaceKeys(t.Context(), client.ReplaceKeys{KeepTokens: true})
+		now, err = b.ask(0).Call(t.Context(), keyapi.ReplaceKeysOp, wire.WithBody(keyapi.ReplaceKeys{KeepTokens: true}))
 		return err
 	})
 	kills := 2
@@ -100,7 +105,7 @@ func TestReplaceKeysKilled(t *testing.T) {
 			b.running[driver] = b.up(driver)
 		}
 		nodetest.Eventually(t, func() (err error) {
-			now, err = b.ask(driver).KeyReplacement(t.Context())
+			now, err = b.ask(driver).Call(t.Context(), keyapi.GetKeyReplacement, wire.None{})
 			return err
 		})
 	}
@@ -116,7 +121,7 @@ func (b *boxes) areWhole(key string) {
 	b.t.Helper()
 	for i, p := range b.running {
 		nodetest.Eventually(b.t, func() error {
-			s, err := b.ask(i).Status(b.t.Context())
+			s, err := b.ask(i).Call(b.t.Context(), statusapi.GetStatus, wire.None{})
 			if err == nil && (s.Nodes.Up != 3 || !s.Level) {
 				err = fmt.Errorf("box%d: %+v", i, s)
 			}
@@ -126,7 +131,7 @@ func (b *boxes) areWhole(key string) {
 			b.t.Errorf("box%d answers %d %s", i, a.Status, a.Body)
 		}
 	}
-	secrets, err := b.ask(0).Secrets(b.t.Context())
+	secrets, err := b.ask(0).Call(b.t.Context(), keyapi.ListSecrets, wire.None{})
 	if err != nil || len(secrets.Secrets) != 1 || secrets.Secrets[0].Key != key {
 		b.t.Errorf("the secrets are %+v, %v; the new key is %s", secrets, err, key)
 	}

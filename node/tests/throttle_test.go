@@ -11,9 +11,14 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 const throttledTS = `import { service, t } from "@signalbox/sdk";
@@ -91,8 +96,8 @@ func TestThrottledPaymentsAreChargedOnce(t *testing.T) {
 			t.Fatalf("%s: got %d %s", id, a.Status, a.Body)
 		}
 		testkit.Eventually(t, id+" is throttled", func() bool {
-			consumers, _ := n.API.Consumers(t.Context())
-			all, _ := n.API.Connections(t.Context())
+			consumers, _ := n.API.Call(t.Context(), channelapi.ListConsumers, wire.None{})
+			all, _ := n.API.List(t.Context(), statusapi.ListConnections, statusapi.ListConnectionsInput{})
 			return strings.Contains(fmt.Sprint(consumers), "api is throttled") && len(all) > 0 && time.Until(all[0].ThrottledUntil) > time.Hour
 		})
 		if a := n.Do("POST", "/sync", `"past"`); a.Status != 503 || !strings.Contains(a.Body, "outgoing_throttled") {
@@ -126,13 +131,13 @@ func TestThrottlingAfterAnUnprotectedWrite(t *testing.T) {
 		n.Do("POST", "/sync", `"b"`)
 	}
 	testkit.Succeeds(t, func() error {
-		status, err := n.API.Status(t.Context())
+		status, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if text := fmt.Sprint(status.Health, err); !strings.Contains(text, "careless") || !strings.Contains(text, "forward") || strings.Contains(text, "error-rate") {
 			return fmt.Errorf("got %s, want unresolved messages of both services and no error rate", text)
 		}
 		return nil
 	})
-	if refs, err := n.API.References(t.Context(), "outgoing", "api"); len(refs) != 3 {
+	if refs, err := n.API.List(t.Context(), definitionapi.ListReferences, definitionapi.Key{Kind: "outgoing", Name: "api"}); len(refs) != 3 {
 		t.Errorf("got the references %v and %v, want each of three lines once", refs, err)
 	}
 }
@@ -150,7 +155,7 @@ func TestPaceOfARateLimitedBacklog(t *testing.T) {
 	}}
 	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"name": "n0"}})
 	join := func(name string) *nodetest.Node {
-		return nodetest.Join(t, name, n.JoinToken(client.CreateJoinToken{}).Token)
+		return nodetest.Join(t, name, n.JoinToken(joinapi.CreateJoinToken{}).Token)
 	}
 	kittest.AwaitMembers(t, n, join("n1"), join("n2"))
 	partner.serve(t, n)(fmt.Sprintf("rate_limit: {requests: %d}", limit))
@@ -158,7 +163,7 @@ func TestPaceOfARateLimitedBacklog(t *testing.T) {
 		n.Apply(fmt.Sprintf("{kind: channel, name: n%d, spec: {transport: topic, topic: {name: n%[1]d}, nodes: n%[1]d, service: forward, attempts: 1, max_in_flight: 8}}", i))
 	}
 	for i := range messages {
-		if _, err := n.API.Publish(t.Context(), fmt.Sprint("n", i%3), client.Publish{Body: fmt.Appendf(nil, `"%d"`, i)}); err != nil {
+		if _, err := n.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody(fmt.Sprint("n", i%3), topicapi.Publish{Body: fmt.Appendf(nil, `"%d"`, i)})); err != nil {
 			t.Fatal(err)
 		}
 	}

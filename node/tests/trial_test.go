@@ -11,19 +11,26 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/topicapi"
+	"signalbox.internal/node/wire/trialapi"
 )
 
 func shopCode(body string) string {
 	return "import { service } from \"@signalbox/sdk\";\nexport const save = service({ name: \"shop.save\", handle(ctx, input: any) {\n" + body + "\n} });"
 }
 
-func tryShop(t *testing.T, n *nodetest.Node, message, body string, live bool) client.Trial {
+func tryShop(t *testing.T, n *nodetest.Node, message, body string, live bool) trialapi.Trial {
 	t.Helper()
-	edited := client.NewPackage("shop", map[string][]byte{"shop.ts": []byte(shopCode(body))})
-	got, err := n.API.TryPackage(t.Context(), client.TrialRequest{Package: edited, Message: message, Live: live})
+	edited := api.NewPackage("shop", map[string][]byte{"shop.ts": []byte(shopCode(body))})
+	got, err := n.API.Call(t.Context(), trialapi.TryPackage, wire.WithBody(trialapi.TrialRequest{Package: edited, Message: message, Live: live}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,13 +66,13 @@ spec: {service: shop.save, cron: "0 3 1 1 *", payload: {n: 4}}`)
 		t.Fatal(err)
 	}
 	writeAtomically(t, filepath.Join(inbox, "a.json"), `{"n":2}`)
-	_, published := n.API.Publish(t.Context(), "orders", client.Publish{Body: []byte(`{"n":3}`), ID: "order-3"})
-	_, started := n.API.RunJob(t.Context(), "nightly", nil)
+	_, published := n.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("orders", topicapi.Publish{Body: []byte(`{"n":3}`), ID: "order-3"}))
+	_, started := n.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody("nightly", jobapi.RunJob{}))
 	if err := errors.Join(published, started); err != nil {
 		t.Fatal(err)
 	}
-	failed := awaitListed(t, n, client.MessageQuery{Unresolved: true}, 4)
-	found, err := n.API.FailureGroups(t.Context(), client.FailureGroupQuery{Service: "shop.save"})
+	failed := awaitListed(t, n, messageapi.MessageQuery{Unresolved: true}, 4)
+	found, err := n.API.Call(t.Context(), messageapi.ListFailureGroups, messageapi.FailureGroupQuery{Service: "shop.save"})
 	if err != nil || len(found.Items) != 1 || found.Items[0].Count != 4 {
 		t.Errorf("groups: %+v, %v; want one with all messages", found, err)
 	}
@@ -81,13 +88,13 @@ spec: {service: shop.save, cron: "0 3 1 1 *", payload: {n: 4}}`)
 	if got.Outcome != "failed" || got.Place != "shop.ts:4" || got.Package != "shop" || !slices.Equal(got.Log, []string{`info here {"a":1}`}) {
 		t.Errorf("a new error: %+v", got)
 	}
-	if got := tryShop(t, n, failed[0].ID, "return 5 5;", false); got.Outcome != client.TrialInvalid || got.Messages[0].Line != 3 {
+	if got := tryShop(t, n, failed[0].ID, "return 5 5;", false); got.Outcome != trialapi.TrialInvalid || got.Messages[0].Line != 3 {
 		t.Errorf("a syntax error: %+v", got)
 	}
 
-	awaitListed(t, n, client.MessageQuery{Service: "shop.save"}, 4)
-	awaitListed(t, n, client.MessageQuery{Cause: failed[0].Cause}, 4)
-	if s, err := n.API.Service(t.Context(), "shop.save"); err != nil || s.Figures.Count != 4 {
+	awaitListed(t, n, messageapi.MessageQuery{Service: "shop.save"}, 4)
+	awaitListed(t, n, messageapi.MessageQuery{Cause: failed[0].Cause}, 4)
+	if s, err := n.API.Call(t.Context(), serviceapi.ShowService, wire.Name{Name: "shop.save"}); err != nil || s.Figures.Count != 4 {
 		t.Errorf("the statistics count trials: %+v, %v", s.Figures, err)
 	}
 }
@@ -99,11 +106,11 @@ func TestTrialUsesConnectionsOnlyWhenLive(t *testing.T) {
 	n.Deploy("shop", shopCode(`throw new Error("broken");`))
 	n.Apply(fmt.Sprintf("kind: outgoing\nname: bank\nspec: {url: %q, allow: [127.0.0.1]}", kittest.Serve(t, bank)))
 	_, _ = n.API.Invoke(t.Context(), "shop.save", []byte(`{"n":1}`), "") // it fails
-	id := awaitListed(t, n, client.MessageQuery{Unresolved: true}, 1)[0].ID
+	id := awaitListed(t, n, messageapi.MessageQuery{Unresolved: true}, 1)[0].ID
 
 	const charge = `try { ctx.conn.http("bank").post("/charge", { json: input }); } catch {}`
 	for code, operation := range map[string]string{charge: "http.", `ctx.publish("orders", 1);`: "publish", `ctx.kv.set("a", 1);`: "kv."} {
-		if got := tryShop(t, n, id, code, false); got.Outcome != client.TrialBlocked || !strings.Contains(got.Operations[0].Operation, operation) || len(bank.charged()) != 0 {
+		if got := tryShop(t, n, id, code, false); got.Outcome != trialapi.TrialBlocked || !strings.Contains(got.Operations[0].Operation, operation) || len(bank.charged()) != 0 {
 			t.Errorf("%s without live: %+v", code, got)
 		}
 	}
@@ -111,18 +118,18 @@ func TestTrialUsesConnectionsOnlyWhenLive(t *testing.T) {
 		t.Errorf("live: %+v, charged %q", got, bank.charged())
 	}
 	testkit.Eventually(t, "the live trial is audited", func() bool {
-		log, err := n.API.Audit(t.Context(), client.AuditQuery{})
+		log, err := n.API.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{})
 		return err == nil && strings.Contains(fmt.Sprint(log), "message "+id+", live true, outcome done")
 	})
 
 	n.Apply("kind: monitoring\nname: main\nspec: {messages: {content: none}}")
 	_, _ = n.API.Invoke(t.Context(), "shop.save", []byte(`{"n":2}`), "")
-	edited := client.NewPackage("shop", map[string][]byte{"shop.ts": []byte(shopCode(`ctx.conn.sql("nodb"); ctx.conn.sql("bank"); ctx.conn.http("bank");`))})
-	_, err := n.API.TryPackage(t.Context(), client.TrialRequest{Package: edited, Message: awaitListed(t, n, client.MessageQuery{Unresolved: true}, 2)[0].ID})
+	edited := api.NewPackage("shop", map[string][]byte{"shop.ts": []byte(shopCode(`ctx.conn.sql("nodb"); ctx.conn.sql("bank"); ctx.conn.http("bank");`))})
+	_, err := n.API.Call(t.Context(), trialapi.TryPackage, wire.WithBody(trialapi.TrialRequest{Package: edited, Message: awaitListed(t, n, messageapi.MessageQuery{Unresolved: true}, 2)[0].ID}))
 	if err == nil || !strings.Contains(err.Error(), "its input was not stored") {
 		t.Errorf("without a stored input: %v", err)
 	}
-	checked, err := n.API.Check(t.Context(), client.CheckRequest{Packages: []client.Package{edited}})
+	checked, err := n.API.List(t.Context(), serviceapi.CheckPackages, wire.WithBody(serviceapi.CheckRequest{Packages: []api.Package{edited}}))
 	if err != nil || len(checked[0].Warnings) != 2 || !checked[0].OK || !strings.Contains(fmt.Sprint(checked[0].Warnings), `"bank" has type http`) {
 		t.Errorf("a missing connection and one of the wrong type: %+v, %v", checked, err)
 	}
@@ -136,12 +143,12 @@ func TestTrialOfPython(t *testing.T) {
 	}
 	n := startWithPython(t, "shop", code(`return order["missing"]`))
 	_, _ = n.API.Invoke(t.Context(), "shop.save", []byte(`{"n":7}`), "") // it fails
-	id := awaitListed(t, n, client.MessageQuery{Unresolved: true}, 1)[0].ID
-	got, err := n.API.TryPackage(t.Context(), client.TrialRequest{Package: pythonPackage("shop", code(`return order["n"]`)), Message: id})
+	id := awaitListed(t, n, messageapi.MessageQuery{Unresolved: true}, 1)[0].ID
+	got, err := n.API.Call(t.Context(), trialapi.TryPackage, wire.WithBody(trialapi.TrialRequest{Package: pythonPackage("shop", code(`return order["n"]`)), Message: id}))
 	if err != nil || got.Outcome != "done" || got.Output.Text != "7" {
 		t.Errorf("the fix: %+v, %v", got, err)
 	}
-	got, err = n.API.TryPackage(t.Context(), client.TrialRequest{Package: pythonPackage("shop", code("pass\n    return 1 / 0")), Message: id})
+	got, err = n.API.Call(t.Context(), trialapi.TryPackage, wire.WithBody(trialapi.TrialRequest{Package: pythonPackage("shop", code("pass\n    return 1 / 0")), Message: id}))
 	if err != nil || got.Outcome != "failed" || got.Place != "shop.py:5" {
 		t.Errorf("a new error: %+v, %v", got, err)
 	}

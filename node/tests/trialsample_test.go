@@ -6,14 +6,17 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/trialapi"
 )
 
 func TestTrialWithSampleInput(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
-	draft := client.NewPackage("draft", map[string][]byte{"draft.ts": []byte(`import { service, t } from "@signalbox/sdk";
+	draft := api.NewPackage("draft", map[string][]byte{"draft.ts": []byte(`import { service, t } from "@signalbox/sdk";
 export const echo = service({ name: "draft.echo", handle: (ctx, input) => [input ?? "none", ctx.user?.security] });
 export const typed = service({ name: "draft.typed", input: t.object({ count: t.int() }), handle: () => 1 });
 export const count = service({ name: "draft.count", handle: (ctx) => ctx.kv.increment("runs") });`)})
@@ -28,10 +31,10 @@ export const count = service({ name: "draft.count", handle: (ctx) => ctx.kv.incr
 		{"draft.echo", ``, false, "done", `["none","admin"]`},
 		{"draft.typed", `{"count":"x"}`, false, "refused", "count"},
 		{"draft.missing", `{}`, false, "refused", "draft.missing"},
-		{"draft.count", ``, false, client.TrialBlocked, "kv.increment"},
+		{"draft.count", ``, false, trialapi.TrialBlocked, "kv.increment"},
 		{"draft.count", ``, true, "done", "1"},
 	} {
-		got, err := n.API.TryPackage(t.Context(), client.TrialRequest{Package: draft, Service: c.service, Input: []byte(c.input), Live: c.live})
+		got, err := n.API.Call(t.Context(), trialapi.TryPackage, wire.WithBody(trialapi.TrialRequest{Package: draft, Service: c.service, Input: []byte(c.input), Live: c.live}))
 		matches := strings.Contains(got.Error, c.text)
 		if got.Output != nil {
 			matches = got.Output.Text == c.text
@@ -44,18 +47,18 @@ export const count = service({ name: "draft.count", handle: (ctx) => ctx.kv.incr
 		t.Error("the draft was deployed")
 	}
 	testkit.Eventually(t, "the live trial is audited", func() bool {
-		log, err := n.API.Audit(t.Context(), client.AuditQuery{})
+		log, err := n.API.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{})
 		return err == nil && strings.Contains(fmt.Sprint(log), "service draft.count, live true, outcome done")
 	})
 
-	for want, in := range map[string]client.TrialRequest{
+	for want, in := range map[string]trialapi.TrialRequest{
 		"cannot be combined":    {Service: "draft.echo", Message: "m"},
 		"unless service is set": {Input: []byte(`{}`)},
 		"exceeds 1 MiB":         {Service: "draft.echo", Input: []byte(`"` + strings.Repeat("x", 1<<20) + `"`)},
 		"too long":              {Service: strings.Repeat("x", 201)},
 	} {
 		in.Package = draft
-		if _, err := n.API.TryPackage(t.Context(), in); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := n.API.Call(t.Context(), trialapi.TryPackage, wire.WithBody(in)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want an error with %q", err, want)
 		}
 	}

@@ -13,10 +13,13 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 const uploadCode = `import { service, t } from "@signalbox/sdk";
@@ -51,11 +54,11 @@ func TestUploadMemory(t *testing.T) {
 	const size = 1_000_000_000
 	dir := t.TempDir()
 	p := nodetest.Up(t, kittest.Binary(t), dir)
-	pkg := client.NewPackage("upload", map[string][]byte{"main.ts": []byte(uploadCode)})
-	if _, err := p.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage("upload", map[string][]byte{"main.ts": []byte(uploadCode)})
+	if _, err := p.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := p.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "upload.yaml", Text: uploadDefinitions}}}); err != nil {
+	if _, err := p.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "upload.yaml", Text: uploadDefinitions}}})); err != nil {
 		t.Fatal(err)
 	}
 	if a := nodetest.Do(t, "POST", p.Traffic+"/upload", "warm-up"); a.Status != 200 {

@@ -9,8 +9,16 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/odb"
 )
 
@@ -24,8 +32,8 @@ func variableFile(name, value string) string {
 	return fmt.Sprintf("- {kind: variable, name: %s, spec: {value: %s}}\n", name, value)
 }
 
-func documentsOf(text string) []client.Document {
-	return []client.Document{{Name: "f.yaml", Text: text}}
+func documentsOf(text string) []projectapi.Document {
+	return []projectapi.Document{{Name: "f.yaml", Text: text}}
 }
 
 // partnerNamed returns the quoted URL of a server that responds with its name.
@@ -36,7 +44,7 @@ func partnerNamed(t *testing.T, name string) string {
 
 func setVariable(t *testing.T, api *client.Client, name, value string) error {
 	t.Helper()
-	d, err := api.Definition(t.Context(), "variable", name)
+	d, err := api.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "variable", Name: name})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,24 +80,24 @@ func TestVariables(t *testing.T) {
 	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
 	first, second := partnerNamed(t, "first"), partnerNamed(t, "second")
 	plan := func(text string, prune bool) (any, error) {
-		p, err := n.API.Plan(ctx, client.PlanRequest{Documents: documentsOf(text), Prune: prune})
+		p, err := n.API.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: documentsOf(text), Prune: prune}))
 		return p.Changes, err
 	}
 	wantResult(t, `(outgoing/erp): variable "erp_url" does not exist`)(plan(boundERP, false))
 	n.Apply(variableFile("erp_url", first) + boundERP)
-	checked, err := n.API.Check(ctx, client.CheckRequest{Packages: []client.Package{client.NewPackage("ask", map[string][]byte{"main.ts": []byte(askERP)})}})
+	checked, err := n.API.List(ctx, serviceapi.CheckPackages, wire.WithBody(serviceapi.CheckRequest{Packages: []api.Package{api.NewPackage("ask", map[string][]byte{"main.ts": []byte(askERP)})}}))
 	wantResult(t, `the variable "limit" does not exist`)(checked, err)
 	n.Deploy("ask", askERP)
 	kittest.WantInvoke(t, n.API, "ask", "null", `variable "limit" not found`)
 	n.Apply(variableFile("limit", "5"))
 	awaitAsk(t, "first 5", n)
 
-	service, _ := n.API.Definition(ctx, "service", "ask")
+	service, _ := n.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "service", Name: "ask"})
 	service.Spec = []byte(`{"max_in_flight":{"var":"limit"},` + string(service.Spec[1:]))
 	before, err := n.API.UpdateDefinition(ctx, service, "")
 	wantResult(t, `"max_in_flight":5`)(before.Resolved, err)
 	n.Deploy("ask", askERP+"\n")
-	wantResult(t, "[{service ask /max_in_flight } {service ask  main.ts:2}]")(n.API.References(ctx, "variable", "limit"))
+	wantResult(t, "[{service ask /max_in_flight } {service ask  main.ts:2}]")(n.API.List(ctx, definitionapi.ListReferences, definitionapi.Key{Kind: "variable", Name: "limit"}))
 
 	changed := "{update outgoing erp  [{/url " + first + " " + second + "}]"
 	wantResult(t, changed)(plan(variableFile("erp_url", second), false))
@@ -98,20 +106,20 @@ func TestVariables(t *testing.T) {
 	wantResult(t, `outgoing/erp: /url: variable "erp_url": must be a string`)(nil, setVariable(t, n.API, "erp_url", "true"))
 	wantResult(t, "<nil> <nil>")("<nil>", setVariable(t, n.API, "erp_url", second))
 	awaitAsk(t, "second 5", n)
-	wantResult(t, "{/url "+first+" "+second+"}")(n.API.DefinitionHistory(ctx, "outgoing", "erp", client.HistoryQuery{}))
+	wantResult(t, "{/url "+first+" "+second+"}")(n.API.Call(ctx, revisionapi.DefinitionHistory, revisionapi.DefinitionHistoryInput{Kind: "outgoing", Name: "erp"}))
 
-	url, _ := n.API.Definition(ctx, "variable", "erp_url")
+	url, _ := n.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "variable", Name: "erp_url"})
 	wantResult(t, `outgoing "erp" in /url`)(n.API.DeleteDefinition(ctx, url, ""))
-	wantResult(t, "partner_url")(n.API.RenameDefinition(ctx, url, client.RenameDefinition{Name: "partner_url"}))
+	wantResult(t, "partner_url")(n.API.RenameDefinition(ctx, url, definitionapi.RenameDefinition{Name: "partner_url"}))
 	export, err := n.API.Export(ctx, "outgoing")
 	wantResult(t, "spec:\n  url:\n    var: partner_url\n  allow:")(export, err)
 	wantResult(t, "[] <nil>")(plan(string(export), false))
 
-	if _, err := n.API.Rollback(ctx, client.RollbackRequest{Revision: before.Revision}); err != nil {
+	if _, err := n.API.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: before.Revision})); err != nil {
 		t.Fatal(err)
 	}
 	awaitAsk(t, "first 5", n)
-	erp, err := n.API.Definition(ctx, "outgoing", "erp")
+	erp, err := n.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: "erp"})
 	wantResult(t, `{"url":{"var":"erp_url"},`)(erp.Spec, err)
 }
 
@@ -124,20 +132,20 @@ func TestVariablesReplicatedAndRestored(t *testing.T) {
 	n, ctx := nodes[0], t.Context()
 	first, second := partnerNamed(t, "first"), partnerNamed(t, "second")
 	testkit.Succeeds(t, func() error { // the members must have announced their features
-		_, err := n.API.Apply(ctx, client.ApplyRequest{Documents: documentsOf(variableFile("erp_url", first) + variableFile("limit", "5") + variableFile("root", "vault"))})
+		_, err := n.API.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: documentsOf(variableFile("erp_url", first) + variableFile("limit", "5") + variableFile("root", "vault"))}))
 		return err
 	})
 	n.Apply(strings.Replace(boundERP, "allow", "headers: {X-Api-Key: hidden}, allow", 1))
 	n.Apply(scheduleTo(t, map[string]any{"type": "folder", "folder": map[string]any{"root": map[string]string{"var": "root"}}}, leapDays))
 	n.Deploy("ask", askERP)
-	if _, err := n.API.RotateKeys(ctx, client.RotateKeys{}); err != nil {
+	if _, err := n.API.Call(ctx, keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{})); err != nil {
 		t.Fatal(err)
 	}
 
-	if _, err := n.API.CreateAccount(ctx, client.CreateAccount{Name: "dev", Role: odb.Developer, Password: phrase}); err != nil {
+	if _, err := n.API.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "dev", Role: odb.Developer, Password: phrase})); err != nil {
 		t.Fatal(err)
 	}
-	token, err := n.API.CreateToken(ctx, client.CreateToken{Account: "dev", NoExpiry: true})
+	token, err := n.API.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "dev", NoExpiry: true}))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,9 +16,12 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 const webhookServices = `import { service } from "@signalbox/sdk";
@@ -111,7 +114,7 @@ func TestSignedWebhooksAcrossNodes(t *testing.T) {
 	a := nodetest.Start(t, nodetest.Options{})
 	a.Deploy("hook", webhookServices)
 	a.Apply(fmt.Sprintf(webhookDefinitions, kittest.Serve(t, l)))
-	b := nodetest.Join(t, "b", a.JoinToken(client.CreateJoinToken{}).Token)
+	b := nodetest.Join(t, "b", a.JoinToken(joinapi.CreateJoinToken{}).Token)
 	kittest.AwaitMembers(t, a, b)
 	testkit.Eventually(t, "the channels on b", func() bool { // a GET is routed, but calls nothing
 		return b.Do("GET", "/sync/a", "").Status == http.StatusMethodNotAllowed
@@ -175,8 +178,8 @@ func TestDeliveriesSurviveAChangeOfAsync(t *testing.T) {
 			return slices.Equal(l.booked, ids[:i+1])
 		})
 		testkit.Eventually(t, "no message waits", func() bool {
-			all, err := n.API.Subscriptions(t.Context())
-			return err == nil && !slices.ContainsFunc(all, func(s client.Subscription) bool { return s.Depth > 0 })
+			all, err := n.API.List(t.Context(), topicapi.ListSubscriptions, wire.None{})
+			return err == nil && !slices.ContainsFunc(all, func(s topicapi.Subscription) bool { return s.Depth > 0 })
 		})
 	}
 }
@@ -192,7 +195,7 @@ func TestSignedWebSocketWarns(t *testing.T) {
 		fmt.Sprintf(socket, "key"): 0, fmt.Sprintf(socket, "shop"): 1, fmt.Sprintf(signed, "key"): 1, fmt.Sprintf(signed, "new"): 0,
 		fmt.Sprintf("["+signed+", "+socket+"]", "key", "key"): 1,
 	} {
-		plan, err := n.API.Plan(t.Context(), client.PlanRequest{Documents: []client.Document{{Name: "a.yaml", Text: text}}})
+		plan, err := n.API.Call(t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: []projectapi.Document{{Name: "a.yaml", Text: text}}}))
 		if err != nil || strings.Count(fmt.Sprint(plan.Warnings), "cannot authenticate a WebSocket") != want {
 			t.Errorf("%s: got %q and %v, want %d warnings", text, plan.Warnings, err, want)
 		}

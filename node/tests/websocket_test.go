@@ -11,9 +11,13 @@ import (
 	"github.com/coder/websocket"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb"
 )
 
@@ -133,7 +137,7 @@ func TestWebSocketChannel(t *testing.T) {
 		}
 		c.send(strings.Repeat("1", 1025)).expect("body_too_large").expectClose(websocket.StatusMessageTooBig)
 		testkit.Succeeds(t, func() error {
-			page, err := n.API.Messages(t.Context(), client.MessageQuery{Channel: "a"})
+			page, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: "a"})
 			if text := fmt.Sprint(page.Items); !strings.Contains(text, "a secret cause") {
 				return fmt.Errorf("the message log has %s: %w", text, err)
 			}
@@ -228,7 +232,7 @@ func TestWebSocketThroughAnotherNode(t *testing.T) {
 	ca := testkit.Issue(t, nil, testkit.Wanted{Subject: "Root", CA: true})
 	leaf := testkit.Issue(t, ca, testkit.Wanted{Hosts: []string{"127.0.0.1"}})
 	first := nodetest.Start(t, nodetest.Options{})
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"drain_timeout": "1h"})
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token, map[string]string{"drain_timeout": "1h"})
 	first.Apply(fmt.Sprintf(`kind: certificate
 name: site
 spec: {certificate: %q}
@@ -242,7 +246,7 @@ name: second
 spec: {type: websocket, url: %q, allow: [127.0.0.1], tls: {ca: %q}}
 `, leaf.PKCS+leaf.Cert, strings.Replace(second.Traffic, "http:", "wss:", 1)+"/echo", ca.Cert))
 	ping := func() error {
-		result, err := first.API.Ping(t.Context(), "second")
+		result, err := first.API.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "second"})
 		if err == nil && !result.OK {
 			err = errors.New(result.Error)
 		}
@@ -257,7 +261,7 @@ spec: {type: websocket, url: %q, allow: [127.0.0.1], tls: {ca: %q}}
 		local, _ = dialSocket(t, second.Traffic+"/echo", nil)
 		return local.Conn != nil && hasSockets(second, "echo", 1)
 	})
-	if _, err := first.API.SetRotation(t.Context(), "second", odb.Maintenance); err != nil {
+	if _, err := first.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody("second", nodeapi.SetRotation{Rotation: odb.Maintenance})); err != nil {
 		t.Fatal(err)
 	}
 	local.expectClose(websocket.StatusGoingAway)

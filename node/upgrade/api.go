@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,19 +20,19 @@ type API struct {
 }
 
 // Begin has the node go on with another program; see [Process.Begin].
-func (a API) Begin(ctx context.Context, in api.BeginUpgrade) (api.Upgrade, error) {
+func (a API) Begin(ctx context.Context, in upgradeapi.BeginUpgrade) (upgradeapi.Upgrade, error) {
 	return a.Process.Begin(ctx, in, Question{ODB: a.ODB()})
 }
 
 // State tells how far that has come.
-func (a API) State() api.Upgrade {
+func (a API) State() upgradeapi.Upgrade {
 	s := a.Process.State()
 	s.Messages = a.Messages()
-	if s.State == api.UpgradeLeaving && a.Work != nil {
+	if s.State == upgradeapi.UpgradeLeaving && a.Work != nil {
 		s.Work = a.Work()
 	}
-	if _, away := a.Health(); away != nil && s.State == api.UpgradeDone && len(s.Migrations) > 0 {
-		s.State = api.UpgradeMigrating
+	if _, away := a.Health(); away != nil && s.State == upgradeapi.UpgradeDone && len(s.Migrations) > 0 {
+		s.State = upgradeapi.UpgradeMigrating
 		if _, untried := errors.AsType[*odb.Unmigrated](away); !untried {
 			s.Error = away.Error()
 		}

@@ -20,6 +20,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/binstore"
 	"signalbox.internal/node/internal/platform/redact"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -54,9 +55,9 @@ type Answer struct {
 
 // Begin looks at the program of in.File and has the node make room for it. The error says
 // what speaks against it; then nothing has changed.
-func (p *Process) Begin(ctx context.Context, in api.BeginUpgrade, q Question) (api.Upgrade, error) {
+func (p *Process) Begin(ctx context.Context, in upgradeapi.BeginUpgrade, q Question) (upgradeapi.Upgrade, error) {
 	if err := p.able(); err != nil {
-		return api.Upgrade{}, err
+		return upgradeapi.Upgrade{}, err
 	}
 	within := cmp.Or(time.Duration(in.TimeoutSeconds)*time.Second, usualReady)
 	var faults odb.Faults
@@ -70,9 +71,9 @@ func (p *Process) Begin(ctx context.Context, in api.BeginUpgrade, q Question) (a
 		faults.Add("/work_timeout_seconds", "is %d; expected 1 to %d", in.WorkTimeoutSeconds, maxWorkSeconds)
 	}
 	if err := faults.Err(operation, ""); err != nil {
-		return api.Upgrade{}, err
+		return upgradeapi.Upgrade{}, err
 	}
-	next := api.Upgrade{State: api.UpgradeLeaving, File: in.File, From: p.cfg.Version, Begun: time.Now()}
+	next := upgradeapi.Upgrade{State: upgradeapi.UpgradeLeaving, File: in.File, From: p.cfg.Version, Begun: time.Now()}
 	if !in.Interrupt {
 		next.WorkTimeoutSeconds = cmp.Or(in.WorkTimeoutSeconds, defaultWorkSeconds)
 	}
@@ -84,12 +85,12 @@ func (p *Process) Begin(ctx context.Context, in api.BeginUpgrade, q Question) (a
 		err = file.unchanged()
 	}
 	if err != nil {
-		return api.Upgrade{}, odb.Errorf(odb.Conflict, operation, "", "%w; nothing was changed", err)
+		return upgradeapi.Upgrade{}, odb.Errorf(odb.Conflict, operation, "", "%w; nothing was changed", err)
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.before != nil || !p.state.Over() {
-		return api.Upgrade{}, odb.Errorf(odb.Conflict, operation, "", "another upgrade is in progress")
+		return upgradeapi.Upgrade{}, odb.Errorf(odb.Conflict, operation, "", "another upgrade is in progress")
 	}
 	next.Next = p.comes(in.File)
 	p.state, p.program, p.within = next, file, within
@@ -171,7 +172,7 @@ func (p *Process) describe(ctx context.Context, file string) (about description,
 }
 
 // look asks the binary of u for its version and whether it could take over, and completes u.
-func (p *Process) look(ctx context.Context, u *api.Upgrade, q Question) (restoresStderr bool, err error) {
+func (p *Process) look(ctx context.Context, u *upgradeapi.Upgrade, q Question) (restoresStderr bool, err error) {
 	about, err := p.describe(ctx, u.File)
 	if err != nil {
 		return false, err
@@ -252,8 +253,8 @@ func (p *Process) environ() []string {
 }
 
 // comes says what runs when the node is started the next time.
-func (p *Process) comes(file string) api.ProgramToCome {
-	next := api.ProgramToCome{Program: cmp.Or(p.state.Next.Program, p.cfg.Program)}
+func (p *Process) comes(file string) upgradeapi.ProgramToCome {
+	next := upgradeapi.ProgramToCome{Program: cmp.Or(p.state.Next.Program, p.cfg.Program)}
 	switch {
 	case p.cfg.Manager != nil:
 		next.Manager = "systemd"

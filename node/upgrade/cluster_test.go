@@ -11,6 +11,9 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // One of three nodes changes its program, and each has the others answer their part of the
@@ -27,7 +30,7 @@ func TestClientsOfAnotherNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	testkit.Eventually(t, "all nodes know the channel", func() bool {
-		status, err := b.API.Status(t.Context())
+		status, err := b.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		return err == nil && status.Level && other.answers() == nil
 	})
 	end, endOwn := other.load(), b.load()
@@ -71,7 +74,7 @@ func (b *box) answersFor(other string) {
 	b.T.Helper()
 	const some = 50
 	count := func() int64 {
-		now, err := b.API.Balancer(b.T.Context())
+		now, err := b.API.Call(b.T.Context(), nodeapi.GetBalancer, wire.None{})
 		if err != nil {
 			b.T.Fatal(err)
 		}

@@ -9,7 +9,7 @@ import (
 	"syscall"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 // canHandOver is false where a process cannot give its sockets to another program.
@@ -20,9 +20,9 @@ type (
 	predecessor struct{}
 )
 
-func (p *Process) launch(api.Upgrade) (*successor, error) { return nil, errors.ErrUnsupported }
-func (p *Process) inherit(string) error                   { return errors.ErrUnsupported }
-func keepOpen(syscall.Conn, string) (*os.File, error)     { return nil, errors.ErrUnsupported }
+func (p *Process) launch(upgradeapi.Upgrade) (*successor, error) { return nil, errors.ErrUnsupported }
+func (p *Process) inherit(string) error                          { return errors.ErrUnsupported }
+func keepOpen(syscall.Conn, string) (*os.File, error)            { return nil, errors.ErrUnsupported }
 
 func (*successor) pid() int                                       { return 0 }
 func (*successor) takesOver(context.Context, time.Duration) error { return errors.ErrUnsupported }

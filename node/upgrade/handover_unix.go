@@ -18,8 +18,8 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/supervise"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 const canHandOver = true
@@ -41,9 +41,9 @@ const (
 
 // handOver is what the new program gets by [Env].
 type handOver struct {
-	Sockets []socket    `json:"sockets"`
-	Upgrade api.Upgrade `json:"upgrade"`
-	Stderr  int         `json:"stderr,omitempty"` // descriptor of the real standard error, if 2 is a pipe
+	Sockets []socket           `json:"sockets"`
+	Upgrade upgradeapi.Upgrade `json:"upgrade"`
+	Stderr  int                `json:"stderr,omitempty"` // descriptor of the real standard error, if 2 is a pipe
 }
 
 // successor is the new program.
@@ -55,7 +55,7 @@ type successor struct {
 }
 
 // launch starts the new program with the sockets.
-func (p *Process) launch(u api.Upgrade) (*successor, error) {
+func (p *Process) launch(u upgradeapi.Upgrade) (*successor, error) {
 	from, says, err := os.Pipe()
 	if err != nil {
 		return nil, err

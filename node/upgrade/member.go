@@ -7,7 +7,7 @@ import (
 	"os"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 // Member is the process of a node or witness, as a cluster upgrade controls it.
@@ -42,8 +42,8 @@ func (m Member) Switchable() error {
 
 // Inspect runs a binary to check that it could take over, and returns its version and migrations.
 // The version may be set despite an error.
-func (m Member) Inspect(ctx context.Context, file string) (api.Upgrade, error) {
-	found := api.Upgrade{File: file}
+func (m Member) Inspect(ctx context.Context, file string) (upgradeapi.Upgrade, error) {
+	found := upgradeapi.Upgrade{File: file}
 	_, err := m.Process.look(ctx, &found, m.question())
 	return found, err
 }
@@ -54,7 +54,7 @@ func (m Member) Switch(ctx context.Context, file string, timeout time.Duration) 
 		m.Restart()
 		return nil
 	}
-	_, err := m.Process.Begin(ctx, api.BeginUpgrade{File: file, TimeoutSeconds: int64(timeout / time.Second), Interrupt: true}, m.question())
+	_, err := m.Process.Begin(ctx, upgradeapi.BeginUpgrade{File: file, TimeoutSeconds: int64(timeout / time.Second), Interrupt: true}, m.question())
 	return err
 }
 
@@ -86,7 +86,7 @@ func (m Member) Replace(ctx context.Context, timeout time.Duration) error {
 
 // SwitchError returns why the last handover failed, or "".
 func (m Member) SwitchError() string {
-	if state := m.Process.State(); state.State == api.UpgradeFailed {
+	if state := m.Process.State(); state.State == upgradeapi.UpgradeFailed {
 		return state.Error
 	}
 	return ""

@@ -11,9 +11,9 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/binstore"
 	"signalbox.internal/node/systemd"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 // Env is the environment variable by which a process hands its node to another one.
@@ -71,7 +71,7 @@ type Process struct {
 	mu      sync.Mutex
 	before  *predecessor // nil: there was none, or it has made room for good
 	trial   bool         // the program before may still take its place back
-	state   api.Upgrade
+	state   upgradeapi.Upgrade
 	program program       // the new one
 	rest    *Rest         // answers clients until another node does
 	within  time.Duration // for the new program to become ready
@@ -84,7 +84,7 @@ type Process struct {
 func New(cfg Config) (*Process, error) {
 	p := &Process{
 		cfg: cfg, log: cfg.Log.With("component", "upgrade"), wanted: make(chan struct{}, 1), feeds: func() {},
-		state: api.Upgrade{State: api.UpgradeNone},
+		state: upgradeapi.Upgrade{State: upgradeapi.UpgradeNone},
 	}
 	for _, pair := range cfg.Environ {
 		if text, ok := strings.CutPrefix(pair, Env+"="); ok {
@@ -97,9 +97,9 @@ func New(cfg Config) (*Process, error) {
 }
 
 // State tells how far the last change of the program has come.
-func (p *Process) State() api.Upgrade {
+func (p *Process) State() upgradeapi.Upgrade {
 	if p == nil {
-		return api.Upgrade{State: api.UpgradeNone}
+		return upgradeapi.Upgrade{State: upgradeapi.UpgradeNone}
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -144,7 +144,7 @@ func (p *Process) MakesRoom(ctx context.Context, within time.Duration, work func
 		}
 		break
 	}
-	p.set(api.UpgradeSwitching, nil)
+	p.set(upgradeapi.UpgradeSwitching, nil)
 	return nil
 }
 
@@ -161,13 +161,13 @@ func (p *Process) Cancel(why error) { p.fails(why) }
 // fails notes why the program before serves on.
 func (p *Process) fails(why error) {
 	p.sockets.setUpgrading(false)
-	p.set(api.UpgradeFailed, why)
+	p.set(upgradeapi.UpgradeFailed, why)
 	p.log.Warn("upgrade failed; keeping the current binary", "error", why)
 }
 
 // TakenOver reports whether the node goes on with what another one has left, in this
 // process or the one before.
-func (p *Process) TakenOver() bool { return p.State().State != api.UpgradeNone }
+func (p *Process) TakenOver() bool { return p.State().State != upgradeapi.UpgradeNone }
 
 // Run runs a node until it ends for good. When the node makes room, the new program is
 // started beside what is left of it; node is run again when that does not become ready.
@@ -308,7 +308,7 @@ func (p *Process) Serves(ctx context.Context) {
 	}
 	p.mu.Lock()
 	p.before = nil
-	p.state.State = api.UpgradeDone
+	p.state.State = upgradeapi.UpgradeDone
 	from := p.state.From
 	p.mu.Unlock()
 	before.replaced()

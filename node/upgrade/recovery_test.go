@@ -10,8 +10,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/binstore/binstoretest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 )
 
@@ -32,7 +34,7 @@ func (c signedCluster) faulty() string {
 func (c signedCluster) awaitState(state string) {
 	c.t.Helper()
 	testkit.Eventually(c.t, "the first member is "+state, func() bool {
-		now, err := c.API.ClusterUpgrade(c.t.Context())
+		now, err := c.API.Call(c.t.Context(), upgradeapi.GetClusterUpgrade, wire.None{})
 		return err == nil && !now.Over() && now.Members[0].State == state
 	})
 }
@@ -86,7 +88,10 @@ func TestNodeIsDrainedDuringUpgrade(t *testing.T) {
 	t.Parallel()
 	c := startSigned(t, "")
 	drain := func(name string) {
-		testkit.Succeeds(t, func() error { _, err := c.API.SetRotation(t.Context(), name, odb.Draining); return err })
+		testkit.Succeeds(t, func() error {
+			_, err := c.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody(name, nodeapi.SetRotation{Rotation: odb.Draining}))
+			return err
+		})
 	}
 	drain("node-1")
 	release, code := c.faulty(), make(chan int, 1)
@@ -95,13 +100,13 @@ func TestNodeIsDrainedDuringUpgrade(t *testing.T) {
 		t.Log(text)
 		code <- got
 	}()
-	c.awaitState(api.MemberSwitched)
+	c.awaitState(upgradeapi.MemberSwitched)
 	drain("node-2")
 	if got := <-code; got != 0 {
 		t.Fatalf("exit code %d", got)
 	}
 	for _, name := range []string{"node-1", "node-2"} {
-		if n, err := c.API.Node(t.Context(), name); err != nil || n.Node.Rotation != string(odb.Draining) {
+		if n, err := c.API.Call(t.Context(), nodeapi.GetNode, wire.Name{Name: name}); err != nil || n.Node.Rotation != string(odb.Draining) {
 			t.Errorf("%s is %s (%v)", name, n.Node.Rotation, err)
 		}
 	}
@@ -112,7 +117,7 @@ func TestTestedNodeRestartsAfterMigration(t *testing.T) {
 	t.Parallel()
 	c := startSigned(t, "")
 	wait := c.upgradeInBackground(c.signed(later))
-	c.awaitState(api.MemberTested)
+	c.awaitState(upgradeapi.MemberTested)
 	migrations := strings.Count(c.log(), "database migrated")
 	testkit.Eventually(t, "node-2 has migrated the ODB", func() bool { return strings.Count(c.log(), "database migrated") > migrations })
 	_ = syscall.Kill(c.node("node-1").PID, syscall.SIGKILL)

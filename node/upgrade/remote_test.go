@@ -17,9 +17,13 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/binstore/binstoretest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 // signedCluster is a cluster of up --nodes 2 that trusts a signer.
@@ -41,7 +45,7 @@ func startSigned(t *testing.T, flags string) signedCluster {
 func (c signedCluster) awaitMembers(count int, version string) {
 	c.t.Helper()
 	testkit.Eventually(c.t, "all members run "+version, func() bool {
-		members, err := c.API.UpgradeMembers(c.t.Context())
+		members, err := c.API.List(c.t.Context(), upgradeapi.ListUpgradeMembers, wire.None{})
 		for _, m := range members {
 			if m.Obstacle != "" || m.Version != version {
 				return false
@@ -54,12 +58,12 @@ func (c signedCluster) awaitMembers(count int, version string) {
 // alertsOfUpgrade reports whether the alert upgrade-failed is open.
 func (c signedCluster) alertsOfUpgrade() bool {
 	c.t.Helper()
-	var alerts api.Alerts
+	var alerts alertapi.Alerts
 	testkit.Succeeds(c.t, func() (err error) {
-		alerts, err = c.API.Alerts(c.t.Context())
+		alerts, err = c.API.Call(c.t.Context(), alertapi.ListAlerts, wire.None{})
 		return err
 	})
-	return slices.ContainsFunc(alerts.Items, func(a api.Alert) bool { return a.Condition == api.ConditionUpgradeFailed })
+	return slices.ContainsFunc(alerts.Items, func(a alertapi.Alert) bool { return a.Condition == healthapi.ConditionUpgradeFailed })
 }
 
 // signed returns a signed link to a binary.
@@ -103,13 +107,13 @@ func (c signedCluster) upgradeInBackground(release string) (wait func()) {
 	return command.Wait
 }
 
-func (c signedCluster) awaitSwitching() (now client.ClusterUpgrade) {
+func (c signedCluster) awaitSwitching() (now upgradeapi.ClusterUpgrade) {
 	c.t.Helper()
 	tick := time.Tick(250 * time.Millisecond) // faster polling would inflate the node's heap
 	testkit.Eventually(c.t, "the members are switching", func() bool {
 		<-tick
-		now, _ = c.API.ClusterUpgrade(c.t.Context())
-		return now.State == api.ClusterUpgradeSwitching
+		now, _ = c.API.Call(c.t.Context(), upgradeapi.GetClusterUpgrade, wire.None{})
+		return now.State == upgradeapi.ClusterUpgradeSwitching
 	})
 	return now
 }
@@ -132,7 +136,7 @@ func (c signedCluster) runsStoredBinary(name string) bool {
 // addWitness starts a witness that has no supervisor.
 func (c signedCluster) addWitness() {
 	c.t.Helper()
-	token := c.JoinToken(client.CreateJoinToken{Witness: true})
+	token := c.JoinToken(joinapi.CreateJoinToken{Witness: true})
 	cmd := exec.Command(builder.Binary(c.t), "witness", token.Token, "--name", "third", "--listen", testkit.Address(c.t), "--dir", filepath.Join(c.tmp, "third"))
 	var log strings.Builder
 	cmd.Env, cmd.Stdout, cmd.Stderr = append(os.Environ(), "SIGNALBOX_UPGRADE_KEYS="+c.signer.PublicKey), &log, &log
@@ -221,8 +225,8 @@ func TestClusterUpgradeFaults(t *testing.T) {
 	wait()
 	c.awaitMembers(3, "9.0.0")
 	testkit.Eventually(t, "the finding of the rollback ends", func() bool { // after restarts, its alert stays open for a minute
-		status, err := c.API.Status(t.Context())
-		return err == nil && !slices.ContainsFunc(status.Health.Findings, func(f api.Finding) bool { return f.Condition == api.ConditionUpgradeFailed })
+		status, err := c.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
+		return err == nil && !slices.ContainsFunc(status.Health.Findings, func(f healthapi.Finding) bool { return f.Condition == healthapi.ConditionUpgradeFailed })
 	})
 
 	killed := c.node("node-2").PID

@@ -21,6 +21,8 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 const stateServices = `import { service } from "@signalbox/sdk";
@@ -240,7 +242,7 @@ func startThree(t *testing.T) []*box {
 		nodes = append(nodes, n)
 	}
 	testkit.Eventually(t, "the ODB tolerates a failure", func() bool {
-		s, err := nodes[0].API.Status(t.Context())
+		s, err := nodes[0].API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		return err == nil && s.ODBGroup.Spare > 0
 	})
 	return nodes

@@ -12,7 +12,9 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 const exportCode = `import { service } from "@signalbox/sdk";
@@ -44,7 +46,7 @@ func TestUpgradeWaitsForAJob(t *testing.T) {
 	b.Apply(fmt.Sprintf(exportDefinitions, partner.URL))
 	export := func(job string, total int64) {
 		t.Helper()
-		if _, err := b.API.RunJob(t.Context(), job, nil); err != nil {
+		if _, err := b.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody(job, jobapi.RunJob{})); err != nil {
 			t.Fatal(err)
 		}
 		testkit.Eventually(t, "the partner is called", func() bool { return exports.Load() == total })
@@ -63,8 +65,8 @@ func TestUpgradeWaitsForAJob(t *testing.T) {
 		upgraded <- fmt.Sprint(code, " ", said)
 	}()
 	testkit.Eventually(t, "the upgrade waits", func() bool {
-		u, err := b.API.Upgrade(t.Context())
-		return err == nil && u.State == client.UpgradeLeaving && u.Work.Count > 0
+		u, err := b.API.Call(t.Context(), upgradeapi.GetUpgrade, wire.None{})
+		return err == nil && u.State == upgradeapi.UpgradeLeaving && u.Work.Count > 0
 	})
 	if a := b.Do(http.MethodPost, "/hello", `{"name":"Ada"}`, "Content-Type", "application/json"); a.Status != http.StatusOK {
 		t.Errorf("a request during the wait: %d %s", a.Status, a.Body)

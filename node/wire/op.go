@@ -90,8 +90,16 @@ type Body[T any] struct {
 	Body T `body:"json"`
 }
 
+// WithBody returns the input that has this body.
+func WithBody[T any](body T) Body[T] { return Body[T]{Body: body} }
+
 // NameAndBody is an input with {name} in the path and a JSON body.
 type NameAndBody[T any] struct {
 	Name string `path:"name"`
 	Body T      `body:"json"`
+}
+
+// WithNameAndBody returns the input that has this name and body.
+func WithNameAndBody[T any](name string, body T) NameAndBody[T] {
+	return NameAndBody[T]{Name: name, Body: body}
 }

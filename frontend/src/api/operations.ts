@@ -949,34 +949,34 @@ export const listMessages = /* @__PURE__ */ operation<{
   node?: string
   /** filter by channel; separate several with commas */
   channel?: string
-  /** filter by job */
-  job?: string
   /** filter by transport, such as http, file, scheduler or admin */
   transport?: string
   /** filter by service */
   service?: string
-  /** only messages that ran this service, directly or through another service */
-  invoked?: string
   /** only messages that called this connection */
   outgoing?: string
   /** done, failed, refused or slow; repeat to match any of several */
   outcome?: readonly string[]
-  /** only failed messages that have not been resent or discarded */
-  unresolved?: boolean
-  /** only the messages of this failure group; implies unresolved */
-  cause?: string
   /** start of the time range, inclusive (RFC 3339, a date and time in UTC, or a duration from now such as 7d) */
   from?: string
   /** end of the time range, exclusive (RFC 3339, a date and time in UTC, or a duration from now such as 7d) */
   to?: string
   /** text to find in the error or path; FIELD=VALUE searches stored content and requires the role that can read it */
   search?: string
-  /** a business key: VALUE or NAME=VALUE, matched exactly */
-  key?: string
   /** maximum number of results; default 100, at most 1000 */
   limit?: number
   /** next from the previous page */
   after?: string
+  /** only failed messages that have not been resent or discarded */
+  unresolved?: boolean
+  /** only messages that ran this service, directly or through another service */
+  invoked?: string
+  /** filter by job */
+  job?: string
+  /** only the messages of this failure group; implies unresolved */
+  cause?: string
+  /** a business key: VALUE or NAME=VALUE, matched exactly */
+  key?: string
 }, Messages>('GET', '/messages')
 
 /** List the settings that a node was started with, and the source of each. Credentials are hidden. */

@@ -267,6 +267,113 @@ export interface WorkItem {
   detail?: string;
 }
 
+/** BusinessKey is a named value, such as an order number, by which a message can be found. */
+export interface BusinessKey {
+  name: string;
+  value: string;
+}
+
+/** GoneLog is all or part of a node's message log that was lost before it expired. */
+export interface GoneLog {
+  node: string;
+  /** earlier messages are not affected; absent if all are */
+  from?: string;
+  /** later messages are not affected */
+  until: string;
+  /** removed or replaced (the node), restored (the cluster, from a backup), deleted or unreadable (a file of the log) */
+  reason: string;
+}
+
+/** Coverage tells whose figures were added up: what a node that did not answer did is not in them. */
+export interface Coverage {
+  /** number of nodes that responded */
+  nodes: number;
+  of: number;
+  /** names of the nodes that did not respond */
+  missing: string[];
+  /** in a query of messages: logs that are within the retention period but no longer exist */
+  gone?: GoneLog[];
+}
+
+/** List is one page of a list, or all of a short one. */
+export interface List<T> {
+  items: T[];
+  /** value of ?after= for the next page; empty on the last page */
+  next?: string;
+}
+
+/** Package is the source of one package of services. */
+export interface Package {
+  name: string;
+  /** files by slash-separated path within the package */
+  files: Record<string, File>;
+}
+
+/** BuildMessage is one error of the compiler. */
+export interface BuildMessage {
+  package?: string;
+  file: string;
+  /** one-based; 0 if unknown */
+  line: number;
+  /** one-based; 0 if unknown */
+  column: number;
+  text: string;
+  /** category of the message, if it has one: library, api, not_deployed, lost_service, environment, path, user_config or service_in_use */
+  code?: string;
+}
+
+/** File is the content of a file: as text, or as base64 when it is not UTF-8. */
+export interface File {
+  text?: string;
+  base64?: string;
+}
+
+/** Problem is what the API answers when it refuses or fails (application/problem+json, RFC 9457). As an error it is a [*Problem]. */
+export interface Problem {
+  /** always about:blank; use code to distinguish errors */
+  type: string;
+  /** HTTP status text */
+  title: string;
+  /** HTTP status */
+  status: number;
+  /** stable, machine-readable error code */
+  code: string;
+  /** human-readable description of what failed and why */
+  detail?: string;
+  /** correlation ID, also recorded in the node's log */
+  cid?: string;
+  /** every validation error with its JSON pointer */
+  errors?: Fault[];
+  /** for a conflict, the current object */
+  current?: unknown;
+  /** compiler messages, if a deployment does not compile */
+  messages?: BuildMessage[];
+  /** name of the failed service; absent if the error comes from the API itself */
+  service?: string;
+  /** additional details provided by the failed service */
+  details?: unknown;
+  /** underlying cause of a service or deployment failure; returned only to developers */
+  cause?: string;
+  /** stack trace of the failed service; returned only to developers */
+  stack?: string;
+  /** with enrollment_required, the second factor to set up; repeat the sign-in with its ticket and a code */
+  enrollment?: Enrollment;
+  /** after a renewal that failed temporarily, the grant for the next attempt, if it has changed */
+  grant?: string;
+  /** a code for the detail, if the desktop app cannot reach the cluster or a sign-in at an OAuth 2 provider fails */
+  diagnosis?: Cause;
+}
+
+/** Reference is a definition that refers to another. */
+export interface Reference {
+  kind: string;
+  name: string;
+  /** location of the reference in the spec; empty for a reference in code */
+  pointer: string;
+  /** file:line of the reference in the service's code */
+  code?: string;
+}
+
 /** AccountAccess lists the unexpired credentials that an account holds or has created. */
 export interface AccountAccess {
   /** the account's sessions, sign-ins, access tokens and join tokens */
@@ -378,46 +485,54 @@ export interface NewToken extends Token {
   token: string;
 }
 
-/** SignIn is an account's name and password, or a bearer token. */
-export interface SignIn {
-  account?: string;
-  password?: string;
-  /** code or recovery code, if the account has a second factor */
-  code?: string;
-  /** after enrollment_required, the ticket of the enrollment; code is then the first code of its key */
-  ticket?: string;
-  /** a bearer token instead of account and password; the session has the token's permissions and ends with it */
-  bearer?: string;
-  /** return a bearer token valid for 12 hours instead of a cookie, for non-browser clients */
-  token?: boolean;
-  /** with token, a random secret of 32 to 200 bytes that makes the token renewable; expires is then the end of the whole sign-in */
-  renewal?: string;
-  /** an identity provider of type ldap that checks the account and password; empty for a local account */
-  identity?: string;
+/** SecondFactor is the status of an account's second factor. */
+export interface SecondFactor {
+  /** the account signs in with a local password, so it can have a second factor */
+  available: boolean;
+  /** signing in with the password also requires a code */
+  enrolled: boolean;
+  /** an administrator requires a second factor; without one, the account must enroll at its next sign-in */
+  required: boolean;
+  /** number of unused recovery codes */
+  recovery_codes: number;
 }
 
-/** RenewSignIn replaces the token and the secret of a renewable sign-in. */
-export interface RenewSignIn {
-  account: string;
-  /** the current secret; it works once */
-  renewal: string;
-  /** a new random secret of 32 to 200 bytes; store it before sending the request */
-  next: string;
-  /** for a user of an identity provider, the latest grant */
-  grant?: string;
+/** RequireSecondFactor sets whether an account must have a second factor. */
+export interface RequireSecondFactor {
+  required: boolean;
 }
 
-/** ChangePassword gives the caller's own account another password. */
-export interface ChangePassword {
-  /** the current password */
-  current: string;
-  /** the new password, at least 10 characters */
-  password: string;
-  /** code or recovery code, if the account has a second factor */
-  code?: string;
+/** Renewal is the state of an automatic certificate. */
+export interface Renewal {
+  /** of the certificate definition */
+  name: string;
+  /** as defined; the current certificate can have others */
+  hosts: string[];
+  directory: string;
+  /** pending, ordering, active, failed, paused or disabled */
+  state: string;
+  /** while ordering: connecting, validating or issuing */
+  step?: string;
+  /** the node that is ordering */
+  node?: string;
+  /** URL of the CA's terms of service */
+  terms?: string;
+  /** the current one; absent until the first is issued */
+  certificate?: CertificateSummary;
+  /** when the next renewal starts */
+  renew_at?: string;
+  /** why the last order failed, or why one that is due cannot start */
+  problem?: Notice;
+  failing_since?: string;
+  /** since the last success or change of the settings */
+  attempts?: number;
+  /** when the next attempt starts */
+  retry_at?: string;
+  /** the CA has asked for a pause, so no attempt can be requested */
+  throttled?: boolean;
 }
 
-/** Alert is an open incident: a [Finding] that has held for its rule's duration. */
+/** Alert is an open incident: a [healthapi.Finding] that has held for its rule's duration. */
 export interface Alert {
   /** incident ID; the same in every notification of the incident */
   id: string;
@@ -528,60 +643,31 @@ export interface NotifierTest {
   cause?: Cause;
 }
 
-/** GenerateClientRequest asks for a TypeScript client of an HTTP API or a SOAP service. */
-export interface GenerateClientRequest {
-  /** name of the outgoing connection that the client calls */
+/** AlertRule is an effective rule: a built-in one, or an alert definition. */
+export interface AlertRule {
   name: string;
-  /** OpenAPI 3.0 or 3.1 document as JSON or YAML; at most 16 MiB */
-  document?: string;
-  /** use the WSDL that is stored in the connection, instead of document and operation */
-  wsdl?: boolean;
-  /** function of the operation whose request fields are returned */
-  operation?: string;
+  condition: string;
+  /** warning or critical */
+  severity: string;
+  threshold?: number;
+  /** unit of the threshold: percent, messages, days or seconds; absent if the condition has no threshold */
+  unit?: string;
+  /** how long the condition must hold before an alert fires */
+  for_seconds: number;
+  /** name patterns that the rule is limited to */
+  objects?: string[];
+  /** findings are shown but never fire an alert */
+  no_alert?: boolean;
+  disabled?: boolean;
+  /** a built-in rule has this name */
+  built_in?: boolean;
+  /** an alert definition has this name; it replaces a built-in rule of the same name */
+  defined?: boolean;
 }
 
-/** GeneratedClient is the result of a [GenerateClientRequest]. */
-export interface GeneratedClient {
-  title: string;
-  /** the document's first absolute server URL */
-  url?: string;
-  /** how to configure each security scheme of the document */
-  authentication: string[];
-  operations: ClientOperation[];
-  /** path of the client in a package */
-  path: string;
-  source: string;
-  /** a service that uses the client, and its test, by path */
-  example: Record<string, string>;
-  /** what was skipped or left untyped; the first 100 */
-  warnings: string[];
-  /** the scalar values that the requested operation accepts; at most 300 */
-  fields?: ClientField[];
-  /** optional fields were omitted to stay within the limit */
-  more_fields?: boolean;
-}
-
-/** ClientOperation is a function of a [GeneratedClient]. */
-export interface ClientOperation {
-  function: string;
-  method: string;
-  path: string;
-  summary?: string;
-  /** media type of the request body */
-  media_type?: string;
-}
-
-/** ClientField is a scalar value in the request of a [ClientOperation]. */
-export interface ClientField {
-  /** path, query, headers or body, followed by names; 0 stands for the elements of a list */
-  path: unknown[];
-  /** text, integer, decimal, date, dateTime or boolean */
-  type: string;
-  /** the value and everything that encloses it are required */
-  required?: boolean;
-  max_length?: number;
-  /** the allowed values, if there are at most 20 */
-  values?: string[];
+/** AlertRules lists the effective rules: the built-in ones first, then the others by name. */
+export interface AlertRules {
+  items: AlertRule[];
 }
 
 /** AuditPage is a part of the audit log, oldest first. */
@@ -764,293 +850,6 @@ export interface BackupFile {
   unverified?: boolean;
 }
 
-/** Balancer is how requests are spread over the nodes. */
-export interface Balancer {
-  /** cluster-wide view of each node */
-  nodes: Backend[];
-  /** each responding node's view of every node, including itself */
-  views: Backend[];
-  /** queued requests on all nodes */
-  queued: number;
-  /** requests that no node served since each node started, by rejection code */
-  refused: Record<string, number>;
-  coverage: Coverage;
-}
-
-/** Backend is a node as one that gets requests. */
-export interface Backend {
-  name: string;
-  /** name of the node that reports this view */
-  by?: string;
-  /** up, down, draining or maintenance */
-  state: string;
-  since: string;
-  /** why the node receives no requests, or less than its share */
-  why?: string;
-  weight: number;
-  /** in-flight requests; in another node's view, only those that the other node forwarded */
-  in_flight: number;
-  requests: number;
-  /** request rate over the last 30 to 60 seconds */
-  per_second: number;
-  /** requests for which the node returned no complete response */
-  errors: number;
-  /** requests retried on this node after they failed on another */
-  retries: number;
-  /** number of times the node was ejected for failed or slow responses */
-  ejections: number;
-  p50_ms: number;
-  p95_ms: number;
-  p99_ms: number;
-  /** time of the last health check by another node */
-  checked_at?: string;
-  check_ms?: number;
-  check_error?: string;
-}
-
-/** RequestRecord is what is known of a request that runs, or what became of it. */
-export interface RequestRecord {
-  /** name of the node that received the request from the client */
-  node: string;
-  /** name of the node that is handling or last handled the request; empty if none */
-  backend?: string;
-  began: string;
-  /** address and port */
-  client: string;
-  method: string;
-  host: string;
-  path: string;
-  proto: string;
-  /** correlation ID */
-  cid: string;
-  /** response status; 0 if there was no response */
-  status?: number;
-  /** done, cut (the response was interrupted), canceled (the client disconnected) or a rejection code; empty while in flight */
-  end?: string;
-  /** cause of the failure */
-  why?: string;
-  bytes_in?: number;
-  bytes_out?: number;
-  /** number of nodes tried earlier */
-  retries?: number;
-  /** time until the request was dispatched to the backend */
-  queue_ms?: number;
-  /** time to connect to another node; absent if a connection was reused */
-  connect_ms?: number;
-  /** time to the first byte of the response */
-  first_byte_ms?: number;
-  /** total duration, or elapsed time while in flight */
-  total_ms: number;
-}
-
-/** RequestRecords are requests of all nodes. */
-export interface RequestRecords {
-  items: RequestRecord[];
-  /** total number of requests; items contains at most 1000 */
-  count: number;
-  coverage: Coverage;
-}
-
-/** ClientCertificate has new values for opcua.certificate and opcua.key. */
-export interface ClientCertificate {
-  /** self-signed, in PEM */
-  certificate: string;
-  /** reference to the encrypted key; valid only in the connection with the requested name */
-  key: unknown;
-}
-
-/** Certificates are the cluster's authority and what its nodes show; never a key. */
-export interface Certificates {
-  authority: Certificate;
-  nodes: NodeCertificate[];
-  /** certificates and PGP keys in definitions and node settings, the first to expire first */
-  configured?: ConfiguredCertificate[];
-}
-
-/** Certificate is what a certificate says. */
-export interface Certificate {
-  subject: string;
-  issuer: string;
-  /** in hexadecimal */
-  serial: string;
-  /** certificate hash in hexadecimal; for the CA, this is the pinned fingerprint */
-  sha256: string;
-  from: string;
-  until: string;
-  /** host names and addresses for which the certificate is valid */
-  hosts?: string[];
-  /** origin of a traffic port certificate: a file or directory on the node, or certificate/NAME */
-  source?: string;
-  /** the traffic port serves this certificate to clients that send no host name or one that matches no certificate */
-  default?: boolean;
-  /** the cluster renews it through ACME, and the renewal is not overdue */
-  automatic?: boolean;
-}
-
-/** NodeCertificate is what one node shows at its ports. */
-export interface NodeCertificate {
-  node: string;
-  /** control port certificate, issued by the cluster's CA */
-  control?: Certificate;
-  /** when the node renews it automatically */
-  renews?: string;
-  /** default traffic port certificate, which an administrator must renew; absent for plain HTTP */
-  traffic?: Certificate;
-  /** all traffic port certificates, the default first */
-  serves?: Certificate[];
-  /** why the certificates are unavailable */
-  error?: string;
-}
-
-/** Document is one file of definitions, YAML or JSON. */
-export interface Document {
-  /** file name, used in error messages */
-  name: string;
-  /** YAML or JSON with one or more documents */
-  text: string;
-}
-
-/** PlanRequest is the configuration as it shall be. */
-export interface PlanRequest {
-  documents: Document[];
-  /** for each kind in the documents, delete definitions that no document contains */
-  prune?: boolean;
-  /** code to activate in the same revision; if present, references are checked too, and a service's document may omit engine, package and hash */
-  packages?: Package[];
-  /** the packages come from a project folder: a file that differs from the active one only in its line endings or byte order mark counts as unchanged */
-  from_folder?: boolean;
-  /** with packages, the project's identity; applying it records the origins for later merges */
-  source?: ProjectSource;
-  /** with source, names of the documents that are not part of the project */
-  local?: string[];
-  /** instead of documents and packages: definitions, as KIND/NAME, whose deletion is planned. References to them are not checked */
-  delete?: string[];
-}
-
-/** ApplyRequest is a plan that is to be carried out. */
-export interface ApplyRequest {
-  documents: Document[];
-  /** for each kind in the documents, delete definitions that no document contains */
-  prune?: boolean;
-  /** reject the request unless the ODB is at this revision, taken from the plan; 0 skips the check */
-  revision?: number;
-  /** reason recorded in the change log */
-  reason?: string;
-  /** code to activate in the same revision; if present, references are checked too, and a service's document may omit engine, package and hash */
-  packages?: Package[];
-  /** the packages come from a project folder: a file that differs from the active one only in its line endings or byte order mark counts as unchanged */
-  from_folder?: boolean;
-  /** apply even if a node cannot run the packages; that node is taken out of rotation */
-  force?: boolean;
-  /** with packages, the project's identity; applying it records the origins for later merges */
-  source?: ProjectSource;
-  /** with source, names of the documents that are not part of the project */
-  local?: string[];
-}
-
-/** Change is one definition that a plan, an apply or a diff touches. */
-export interface Change {
-  op: Op;
-  kind: string;
-  name: string;
-  /** the new name, for a rename */
-  new_name?: string;
-  /** per-field differences; encrypted secrets are masked */
-  diff: FieldDiff[];
-}
-
-/** Plan says what would change. */
-export interface Plan {
-  /** the revision that the documents were compared with */
-  revision: number;
-  changes: Change[];
-  /** settings that are valid but ambiguous */
-  warnings?: string[];
-  /** the packages of the request */
-  packages?: PlannedPackage[];
-  /** those of the warnings that concern a field of a definition */
-  field_warnings?: FieldWarning[];
-}
-
-/** FieldWarning is a warning about a field of a definition. */
-export interface FieldWarning {
-  kind: string;
-  name: string;
-  /** JSON pointer to the field in the spec */
-  pointer: string;
-  /** the same text as in warnings */
-  message: string;
-  /** of the warning, if it has a code */
-  cause?: Cause;
-}
-
-/** Applied says what changed. */
-export interface Applied {
-  /** the new revision, or the current one if nothing changed or in a dry run */
-  revision: number;
-  changes: Change[];
-  /** nothing was changed */
-  dry_run?: boolean;
-  /** whether the responding node has already applied the revision */
-  running: boolean;
-  /** changed definitions that the node cannot activate */
-  problems?: OdbProblem[];
-  /** settings that are valid but ambiguous; in a dry run, also anything that cannot be restored */
-  warnings?: string[];
-  /** the packages of the request */
-  packages?: DeployedPackage[];
-}
-
-/** Revision is one committed change set. */
-export interface Revision {
-  revision: number;
-  at: string;
-  /** account, or the node itself */
-  actor: string;
-  /** cli, api, desktop, browser, deploy folder, node start */
-  source?: string;
-  /** the actor's address; empty for requests from the node's own host */
-  addr?: string;
-  reason?: string;
-  changes: LoggedChange[];
-}
-
-/** LoggedChange is one change of a revision. */
-export interface LoggedChange {
-  op: Op;
-  kind: string;
-  /** name after the change, or before it for a delete */
-  name: string;
-  /** the previous name, for a rename */
-  old_name?: string;
-  version: number;
-  /** included with ?diff=true */
-  diff?: FieldDiff[];
-}
-
-/** Diff is what differs between two revisions. */
-export interface Diff {
-  from: number;
-  to: number;
-  changes: Change[];
-}
-
-/** State is the configuration as of a revision. */
-export interface State {
-  revision: number;
-  definitions: Definition[];
-}
-
-/** RollbackRequest asks for the state of an earlier revision again. */
-export interface RollbackRequest {
-  /** the revision to restore */
-  revision: number;
-  /** report the changes, including deletions, without applying them */
-  dry_run?: boolean;
-  /** reason recorded in the change log */
-  reason?: string;
-}
-
 /** ChannelStatus is the condition of a channel that consumes messages, on one node or on all. */
 export interface ChannelStatus {
   channel: string;
@@ -1097,389 +896,170 @@ export interface Consumers {
   coverage: Coverage;
 }
 
-/** CheckRequest is code to be looked at without deploying it. */
-export interface CheckRequest {
-  packages: Package[];
-}
-
-/** CheckedPackage is what the deployment of a package would do. */
-export interface CheckedPackage {
-  /** package name, which may come from signalbox.yaml */
-  package: string;
-  /** the package can be deployed */
-  ok: boolean;
-  /** version that a deployment would create */
-  hash?: string;
-  /** currently active version */
-  current?: string;
-  services: CheckedService[];
-  /** changes to service definitions; empty if this code is already active */
-  changes: ServiceChange[];
-  /** why the package cannot be deployed */
-  messages: BuildMessage[];
-  warnings: BuildMessage[];
-}
-
-/** CheckedService is a service of a package as its code declares it. */
-export interface CheckedService {
-  name: string;
-  doc?: string;
-  /** JSON Schema; absent if any JSON is accepted */
-  input?: unknown;
-  /** JSON Schema; absent if the output is unspecified */
-  output?: unknown;
-  /** absent if the node's default applies */
-  timeout_ms?: number;
-  file: string;
-  line: number;
-  column: number;
-  calls: ServiceCall[];
-}
-
-/** ServiceChange is what a deployment does to a service. */
-export interface ServiceChange {
-  /** create, update or delete */
-  op: string;
-  service: string;
-}
-
-/** ServiceCall is a place in the code of a service where it calls something. */
-export interface ServiceCall {
-  /** service, or the type of the outgoing connection: http, sql */
-  kind: string;
-  /** empty if the name is computed at run time */
-  name: string;
-  file: string;
-  line: number;
-  column: number;
-}
-
-/** Calls says what a service calls and what calls it. */
-export interface Calls {
-  /** false if the code cannot be analysed because the service is compiled into the node or is not running */
-  known: boolean;
-  /** services and connections that the code references, including in the package files it uses */
-  calls: ServiceCall[];
-  /** services whose code references this service */
-  callers: Caller[];
-  /** definitions that reference this service, such as channels */
-  used: Reference[];
-}
-
-/** Caller is a place where another service calls one. */
-export interface Caller {
-  service: string;
-  file: string;
-  line: number;
-  column: number;
-}
-
-/** TestRequest is a package whose tests are to run. */
-export interface TestRequest {
-  package: Package;
-  /** run only tests whose "file: name" contains this text */
-  filter?: string;
-  /** timeout per test; default 5000, at most 30000 */
-  timeout_ms?: number;
-}
-
-/** TestReport is the outcome of a package's tests. */
-export interface TestReport {
-  package: string;
-  /** the package compiles and no test failed */
-  ok: boolean;
-  passed: number;
-  failed: number;
-  skipped: number;
-  duration_ms: number;
-  tests: TestResult[];
-  /** why the package does not compile */
-  messages: BuildMessage[];
-  /** why tests or parts of their output are missing */
-  cut?: string;
-}
-
-/** TestResult is the outcome of one test. */
-export interface TestResult {
-  file: string;
-  /** test name including its groups, such as prices > rounds */
-  name: string;
-  /** line on which the test starts */
-  line?: number;
-  ok: boolean;
-  skipped?: boolean;
-  duration_ms: number;
-  error?: TestError;
-  log?: string[];
-}
-
-/** TestError says why a test failed, and where. */
-export interface TestError {
-  message: string;
-  file?: string;
-  line?: number;
-  column?: number;
-  stack?: string;
-}
-
-/** Health says whether a node can serve. */
-export interface Health {
-  ready: boolean;
-}
-
-/** Me is who the API takes the caller for. */
-export interface Me {
-  account: string;
-  role: Role;
-  /** token ID, not the secret */
-  token?: string;
-  /** when the token or session expires; absent if never */
-  expires?: string;
-  /** the bearer token, if requested at sign-in; it is not stored and cannot be shown again */
-  bearer?: string;
-  /** for a cookie session, the X-CSRF-Token value to send with every write */
-  csrf?: string;
-  /** the identity provider that the user signed in with; absent for a local account */
-  identity?: string;
-  /** for a renewable sign-in with an identity provider, an opaque secret to send with the next renewal; if a renewal returns none, send the previous one */
-  grant?: string;
-  /** for a renewable sign-in with an identity provider, when to renew; the token is valid for twice as long */
-  renew_after_seconds?: number;
-  /** set if the ODB was unavailable at sign-in: the only node that accepts the token, which lasts one hour and cannot be renewed */
-  outage_node?: string;
-}
-
-/** Status is the cluster at a glance. */
-export interface Status {
-  /** the source ID of the projects that this cluster exports */
-  cluster_id?: string;
-  cluster: string;
-  revision: number;
-  nodes: NodeCounts;
-  /** all nodes that are up are at the current revision */
-  level: boolean;
-  leader?: string;
-  term?: number;
-  /** when the leader last checked for due jobs */
-  last_tick?: string;
-  odb: Part;
-  /** absent if the ODB is a file or a database server */
-  odb_group?: ODBGroup;
-  redis?: Part;
-  /** number of inactive definitions, counted per node */
-  problems: number;
-  version: string;
-  /** absent unless the cluster is paused */
-  pause?: ClusterPause;
-  /** everything that needs attention; absent in earlier releases */
-  health?: ClusterHealth;
-  /** channel traffic on all nodes in the last minute */
-  requests?: Requests;
-  /** absent if nothing has ever changed or the ODB is unavailable */
-  last_change?: LastChange;
-  /** absent if the cluster has never been backed up or the ODB is unavailable */
-  last_backup?: LastBackup;
-  /** outgoing connections that are down on at least one responding node */
-  connections_down?: Connection[];
-  /** channels that should consume messages but are up on no responding node */
-  channels_idle?: ChannelStatus[];
-  /** absent if the responding node has no floating address configured */
-  floating?: Floating;
-  /** files that channels are processing in batches, on all responding nodes */
-  files?: FileProgress[];
-  /** conditions that need an administrator although all definitions are active, such as code missing from the ODB or accounts lost with an ODB */
-  warnings?: string[];
-}
-
-/** Requests is what the channels of the whole cluster did. */
-export interface Requests {
-  recent: Recent;
+/** LastMessages has the time of each channel's most recent message. */
+export interface LastMessages {
+  /** by channel name; absent if no responding node has received a message since it started */
+  channels: Record<string, string>;
   coverage: Coverage;
 }
 
-/** Recent is what happened in about the last minute. Of several nodes the times are of all their calls together. */
-export interface Recent {
-  /** length of the period covered */
-  seconds: number;
-  count: number;
-  /** for channels, responses with status 500 or higher; for services, all errors including rejected calls */
-  errors: number;
-  /** client errors: status 400 to 499 */
-  refused: number;
-  /** errors in the cluster or a remote system: status 500 or higher */
-  failed: number;
-  per_second: number;
-  errors_per_second: number;
-  mean_ms: number;
-  p50_ms: number;
-  p95_ms: number;
-  p99_ms: number;
+/** PositionReset says why a SQL channel has stopped: its table has new rows behind the saved position. */
+export interface PositionReset {
+  /** pass it to the decision, which then fails if another operator was first */
+  id: string;
+  table: string;
+  /** the position up to which the channel has read */
+  saved: string;
+  /** the highest position before it rose again; absent if the table was empty */
+  fell_to?: string;
 }
 
-/** Coverage tells whose figures were added up: what a node that did not answer did is not in them. */
-export interface Coverage {
-  /** number of nodes that responded */
-  nodes: number;
-  of: number;
-  /** names of the nodes that did not respond */
-  missing: string[];
-  /** in a query of messages: logs that are within the retention period but no longer exist */
-  gone?: GoneLog[];
+/** PositionDecision says where a channel resumes after a [PositionReset]. */
+export interface PositionDecision {
+  /** from the to-do list */
+  id: string;
+  /** start: deliver all rows of the table; saved: skip the rows up to the saved position */
+  from: string;
 }
 
-/** LastChange tells of the newest revision. */
-export interface LastChange {
-  revision: number;
+/** FileProgress is a file that a channel is processing in batches. */
+export interface FileProgress {
+  node: string;
+  channel: string;
+  file: string;
+  /** when this node started or resumed the file */
+  started: string;
+  /** bytes in the file */
+  size: number;
+  /** bytes read so far, slightly ahead of the completed batches; 0 until a batch has succeeded on this node */
+  read: number;
+  /** completed batches */
+  batches: number;
+  /** records in the completed batches, including rejected ones */
+  records: number;
+  rejected: number;
+}
+
+/** ChannelMessage is a request, a file or a topic's message. */
+export interface ChannelMessage {
+  /** the body or the file; at most 10 MiB */
+  content?: string;
+  /** for a file channel: the name, without a folder */
+  file?: string;
+  /** for a file channel: the file is only a sample, so an integration removes no rows from a mirrored table */
+  sample?: boolean;
+  /** for HTTP; default: the channel's method, or POST for ANY */
+  method?: string;
+  /** for HTTP, with the query; default: the channel's path */
+  path?: string;
+  /** for HTTP, including the credential that the channel requires */
+  headers?: Record<string, string>;
+  /** for an MCP channel: the tool to call; content is then the JSON object of its arguments */
+  tool?: string;
+}
+
+/** SentMessage is the result of [SendMessage]. */
+export interface SentMessage {
+  /** the node's time before it sent the message */
   at: string;
-  by: string;
-  reason?: string;
+  /** correlation ID; absent for a file, which gets one when the channel reads it */
+  cid?: string;
+  file?: string;
+  /** the node that wrote the file */
+  node?: string;
+  /** of the HTTP response; 400 or more if the channel or the service rejected the request */
+  status?: number;
+  content_type?: string;
+  /** the first 1 MiB of the response's body */
+  response?: string;
+  truncated?: boolean;
+  /** of a tool call; absent if the request was rejected before that, or the response is truncated */
+  tool?: ToolResult;
 }
 
-/** NodeCounts counts nodes by state. */
-export interface NodeCounts {
-  up: number;
-  down: number;
-  unknown: number;
+/** ChannelTool is a tool of an MCP channel, as an agent sees it. */
+export interface ChannelTool {
+  name: string;
+  description?: string;
+  /** any other tool requires the argument request_id */
+  read_only?: boolean;
+  /** JSON Schema of the arguments */
+  input: unknown;
+  /** JSON Schema of the structured result; absent if it is unspecified */
+  output?: unknown;
+  /** absent for the generated tool that reads workflow runs */
+  service?: string;
+  /** a call starts a run of a workflow */
+  workflow?: boolean;
+  /** the service has no description */
+  undocumented?: boolean;
 }
 
-/** Part is something that the cluster depends on. */
-export interface Part {
-  kind: string;
-  /** up, down or unknown; the ODB can also be behind (older than what the node has served) or read-only (rejects changes; see error) */
-  state: string;
-  since: string;
-  /** file or host, without credentials */
-  where?: string;
+/** ChannelTools is the result of [ListTools]. */
+export interface ChannelTools {
+  items: ChannelTool[];
+  unavailable?: UnavailableTool[];
+}
+
+/** UnavailableTool is a listed service that agents cannot use. */
+export interface UnavailableTool {
+  service: string;
+  /** why it cannot be a tool; absent if it is disabled or not running */
+  problem?: string;
+}
+
+/** ToolResult is the outcome of a tool call. */
+export interface ToolResult {
+  /** the tool returned an error, or the channel has no such tool */
+  failed?: boolean;
+  /** the result or the error, as an agent reads it */
+  text: string;
+  /** the ID of the run, if the result refers to one of the tool's workflow */
+  run?: string;
+}
+
+/** TestConnection asks for a test of an outgoing connection that need not be saved. */
+export interface TestConnection {
+  /** name under which the spec would be saved; required to use the stored secrets of that connection */
+  name?: string;
+  spec: unknown;
+}
+
+/** Verification is the result of checking how a database handles values and transactions. */
+export interface Verification {
+  name: string;
+  /** every check passed */
+  ok: boolean;
+  /** the node that ran the checks */
+  node: string;
+  took_ms: number;
+  /** in order; they end early if the connection or the temporary table is unusable */
+  checks: VerificationCheck[];
+}
+
+/** VerificationCheck is one check of a [Verification]. */
+export interface VerificationCheck {
+  /** a stable identifier, such as decimal, time_zone or rollback */
+  name: string;
+  ok: boolean;
   error?: string;
   /** a code for the error, if it is of a known type */
   cause?: Cause;
 }
 
-/** AcceptedODB says what was given up for an ODB that was behind. */
-export interface AcceptedODB {
-  /** the revision that is now active */
-  revision: number;
-  /** the previously active revision */
-  was: number;
-  /** accounts that the node knew but the ODB does not contain */
-  lost_accounts?: string[];
-}
-
-/** NodeProblem is a definition that one node could not put into force. */
-export interface NodeProblem extends OdbProblem {
+/** ConnectionTest is the result of testing a connection on one node. */
+export interface ConnectionTest {
+  ok: boolean;
+  /** the node that ran the test */
   node: string;
-}
-
-/** Node is one box. */
-export interface Node {
-  name: string;
-  id: string;
-  /** up, down or unknown */
-  state: string;
-  since: string;
-  /** online, draining or maintenance */
-  rotation: string;
-  /** relative share of the cluster's requests, 0 to 1000; default 100 */
-  weight: number;
-  in_flight: number;
-  roles: string[];
-  leader: boolean;
-  term: number;
-  revision: number;
-  ready: boolean;
-  version: string;
-  traffic: string;
-  control: string;
-  pid: number;
-  gossip: string;
-  joined: string;
-  /** when the node was last seen; year 1 if not since the responding node started */
-  heard: string;
-  /** names of the other nodes that can see this node */
-  seen_by: string[];
-  /** why the node is not up or not ready */
-  why?: string;
-  /** number of definitions that the node could not activate */
-  problems: number;
-  /** this is the responding node */
-  local: boolean;
-  /** process start time; year 1 if the node is not responding */
-  started: string;
-  /** expiry of the node's certificate; absent if the node is not responding */
-  certificate_ends?: string;
-  /** a supervisor restarts the node when it exits for a restart */
-  supervised: boolean;
-  /** peers that must use the PROXY protocol on the traffic port; absent if there are none or the node is not responding */
-  proxy_protocol?: string;
-  /** this node's view of the floating address; absent if none is configured or the node is not responding */
-  floating?: Floating;
-  /** the node has joined the cluster but has never started; its state is unknown */
-  joining?: boolean;
-  /** the rotation is draining and the node has reported that no work is running */
-  drained?: boolean;
-  /** absent if the node is not responding or runs an earlier release */
-  resources?: NodeResources;
-  /** running work of every kind; absent if it is unknown, because the node is not responding or runs an earlier release */
-  work?: RunningWork;
-}
-
-/** NodeResources is the current resource usage of a node's process. */
-export interface NodeResources {
-  /** recent CPU usage of the process; 100 means all available cores */
-  cpu_percent: number;
-  /** number of cores available to the process */
-  cpus: number;
-  /** memory used by the process */
-  memory_bytes: number;
-  /** memory of the host or container; absent if unknown */
-  memory_limit_bytes?: number;
-  /** used space on the file system of the data directory */
-  disk_used_bytes?: number;
-  /** used and available space on that file system; absent if unknown */
-  disk_total_bytes?: number;
-  /** channel traffic on this node in the last minute */
-  requests_per_second: number;
-}
-
-/** Floating is the floating address, which one node of the cluster has at a time, as the node knows it that tells. */
-export interface Floating {
-  /** without the prefix length */
-  address: string;
-  /** name of the node that holds the address; empty if none */
-  node: string;
-  /** why the reporting node cannot take over the address, and how to fix it; empty if it can */
-  why?: string;
-}
-
-/** Figures are live counts and times of one service or channel, since from. */
-export interface Figures {
-  service?: string;
-  channel?: string;
-  count: number;
-  /** for a channel, responses with status 500 or higher; for a service, all errors including rejected calls */
-  errors: number;
-  /** client errors: status 400 to 499 */
-  refused: number;
-  /** errors in the cluster or a remote system: status 500 or higher */
-  failed: number;
-  in_flight: number;
-  mean_ms: number;
-  p50_ms: number;
-  p95_ms: number;
-  p99_ms: number;
-  max_ms: number;
-  /** start of the period; the earliest if several nodes are combined */
-  from: string;
-  to: string;
-  /** the same metrics for the last minute only */
-  recent: Recent;
-}
-
-/** Stats are the live figures of one node, or of all of them together. */
-export interface Stats {
-  services: Figures[];
-  channels: Figures[];
-  coverage: Coverage;
+  took_ms: number;
+  /** the step that failed: settings, DNS, TCP, TLS, login, permission or ping */
+  step?: string;
+  error?: string;
+  /** what the test did not verify */
+  note?: string;
+  /** a code for the error, if it is of a known type */
+  cause?: Cause;
 }
 
 /** Connection is the health of an outgoing connection. */
@@ -1514,112 +1094,32 @@ export interface Ping {
   cause?: Cause;
 }
 
-/** Event says that something changed; look at the object itself for the truth. */
-export interface Event {
-  at: string;
-  /** revision, deploy, promotion, problems or node */
-  type: string;
-  revision?: number;
-  actor?: string;
-  /** the node that the event concerns */
-  node?: string;
-  text?: string;
-}
-
-/** Events is what happened after a cursor. */
-export interface Events {
-  events: Event[];
-  /** value of ?after= for the next request */
-  cursor: string;
-  /** the cursor has expired or predates a restart of the node: reload everything */
-  reset?: boolean;
-}
-
-/** ClusterUpgrade is the latest rolling upgrade of all nodes and witnesses. */
-export interface ClusterUpgrade {
-  id?: string;
-  /** none, preparing, switching, finishing, rolling_back, done, rejected, rolled_back or failed */
-  state: string;
-  /** account that started the upgrade */
+/** Consent is the state of a security definition with the grant authorization_code. It has no token. */
+export interface Consent {
+  /** a sign-in is stored for the current settings, and the provider has not rejected it */
+  valid: boolean;
+  /** the Signalbox account that completed the last sign-in */
   by?: string;
-  /** year 1 if there has been none */
-  begun: string;
-  ended?: string;
-  aborted_by?: string;
-  /** timeout for each step of a member */
-  timeout_seconds: number;
-  /** node that coordinates the upgrade */
-  driver?: string;
-  /** why the upgrade stopped */
-  error?: string;
-  /** version of the new binaries; absent until a member has checked one */
-  to?: string;
-  /** the new version migrates the ODB, so every member tests it before any member serves from it */
-  migrates: boolean;
-  /** every member has passed, and a rollback is no longer possible */
-  committed: boolean;
-  /** do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again */
-  interrupt?: boolean;
-  binaries: UpgradeBinary[];
-  /** in upgrade order */
-  members: UpgradeStep[];
+  /** time of the last sign-in */
+  at?: string;
+  /** why a sign-in is required */
+  problem?: string;
+  /** a code for the problem */
+  cause?: Cause;
 }
 
-/** UpgradeStep is the progress of one member. */
-export interface UpgradeStep {
-  name: string;
-  id: string;
-  witness: boolean;
-  platform: string;
-  /** version before the upgrade */
-  from: string;
-  /** version that the member last reported */
-  version: string;
-  /** preparing, prepared, testing, tested, switching, switched, confirming, confirmed, finishing, done, reverting, reverted, failed, skipped or removed */
-  state: string;
-  /** when the member entered this state */
-  since: string;
-  /** bytes of the binary that the member has fetched */
-  received: number;
-  /** why the member has not completed its step yet */
-  waiting?: string;
-  error?: string;
-  /** running work that the member is waiting for, or that made it time out */
-  work?: RunningWork;
-  /** it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout */
-  work_unknown?: boolean;
+/** ConsentStart is the body of [StartConsent]. */
+export interface ConsentStart {
+  /** http://127.0.0.1:PORT or the https address of the web console, followed by /oidc/callback */
+  redirect_uri: string;
 }
 
-/** UpgradeMember is a node or witness, as it last described itself. */
-export interface UpgradeMember {
-  name: string;
-  id: string;
-  witness: boolean;
-  /** empty if it is unknown */
-  version: string;
-  /** such as linux/amd64; empty if it is unknown */
-  platform: string;
-  /** why the member cannot be upgraded remotely */
-  obstacle?: string;
-  /** it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout */
-  work_unknown?: boolean;
-}
-
-/** BeginClusterUpgrade is the request to start a cluster upgrade. */
-export interface BeginClusterUpgrade {
-  /** SHA-256 hashes of binaries that were uploaded to this node, one for each platform in the cluster */
-  binaries: string[];
-  /** timeout for each step of a member; 10 to 3600, default 300 */
-  timeout_seconds?: number;
-  /** do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again */
-  interrupt?: boolean;
-}
-
-/** List is one page of a list, or all of a short one. */
-export interface List<T> {
-  items: T[];
-  /** value of ?after= for the next page; empty on the last page */
-  next?: string;
+/** ConsentFinish is the body of [FinishConsent]. */
+export interface ConsentFinish {
+  /** the value that the start returned */
+  flow: string;
+  /** query string of the provider's redirect */
+  response: string;
 }
 
 /** Kind describes a type of definition. */
@@ -1676,220 +1176,100 @@ export interface Written extends Definition {
   warnings?: string[];
 }
 
-/** Reference is a definition that refers to another. */
-export interface Reference {
-  kind: string;
+/** SettingDecision decides the setting of a definition that the to-do list has. */
+export interface SettingDecision {
+  /** true: store the safe value; false: keep the pinned value */
+  adopt: boolean;
+}
+
+/** ClientCertificate has new values for opcua.certificate and opcua.key. */
+export interface ClientCertificate {
+  /** self-signed, in PEM */
+  certificate: string;
+  /** reference to the encrypted key; valid only in the connection with the requested name */
+  key: unknown;
+}
+
+/** Register is a named Modbus register with the conversion of its value. */
+export interface Register {
   name: string;
-  /** location of the reference in the spec; empty for a reference in code */
-  pointer: string;
-  /** file:line of the reference in the service's code */
-  code?: string;
+  /** TABLE:ADDRESS[:TYPE[:ORDER]], as in modbus.registers */
+  register: string;
+  /** 0 means 1 */
+  scale?: number;
+  offset?: number;
+  unit?: string;
+  deadband?: number;
+  /** raw numbers that mean "no value", separated by spaces */
+  missing?: string;
 }
 
-/** Package is the source of one package of services. */
-export interface Package {
-  name: string;
-  /** files by slash-separated path within the package */
-  files: Record<string, File>;
-}
-
-/** DeployRequest is code to be deployed: all packages in one revision, or none. */
-export interface DeployRequest {
-  packages: Package[];
-  /** reason recorded in the change log */
-  reason?: string;
-  /** deploy even if a node cannot run the code; that node is taken out of rotation */
-  force?: boolean;
-  /** base version of each package, or empty if the package must be new; if another version is active, the response is 409 and current is a DeployedVersion */
-  base?: Record<string, string>;
-}
-
-/** DeployedVersion is what is in force of a package, in a conflict. */
-export interface DeployedVersion {
-  package: string;
-  /** empty if no version of the package is active */
-  hash: string;
-  /** one of the package's services */
-  service?: string;
-  /** the revision that activated this version */
-  revision?: number;
-  at: string;
-  by?: string;
-}
-
-/** Deployed says what a deployment did, and which nodes run it. */
-export interface Deployed {
-  /** package name, or several separated by commas */
-  package: string;
-  revision: number;
-  /** services of all packages */
-  services: string[];
-  packages: DeployedPackage[];
-  nodes: DeployedNode[];
-}
-
-/** DeployedPackage is one package after a deployment. */
-export interface DeployedPackage {
-  package: string;
-  hash: string;
-  services: string[];
-  /** false if identical code was already deployed */
-  changed: boolean;
-  /** code that may not behave as it appears to */
-  warnings?: BuildMessage[];
-}
-
-/** DeployedNode says whether a node runs the new code. */
-export interface DeployedNode {
-  name: string;
-  ok: boolean;
-  error?: string;
-  file?: string;
-  line?: number;
-  column?: number;
-}
-
-/** BuildMessage is one error of the compiler. */
-export interface BuildMessage {
-  package?: string;
-  file: string;
-  /** one-based; 0 if unknown */
-  line: number;
-  /** one-based; 0 if unknown */
-  column: number;
-  text: string;
-  /** category of the message, if it has one: library, api, not_deployed, lost_service, environment, path, user_config or service_in_use */
-  code?: string;
-}
-
-/** ImportDictionary makes the table of a dictionary that of a file. */
-export interface ImportDictionary {
-  /** base64-encoded file: CSV with system names in the header row, or a JSON array of objects */
-  table: string;
-  /** encoding of the file, such as windows-1250; defaults to the encoding that the file declares, then UTF-8 */
-  charset?: string;
-  /** CSV field delimiter: one character or tab; detected by default */
-  delimiter?: string;
-  /** CSV quote character, or none if quotes are ordinary text; detected by default */
-  quote?: string;
-  /** number of lines above the CSV header to ignore */
-  skip?: number;
-  /** keep the apostrophe that a CSV export puts before a code that looks like a formula */
-  raw?: boolean;
-  /** report the changes without applying them */
-  dry_run?: boolean;
-  /** reason recorded in the change log */
-  reason?: string;
-}
-
-/** ImportedDictionary says what an import changed, or would change. */
-export interface ImportedDictionary {
-  dictionary: string;
-  /** the ODB's revision, even if nothing changed */
-  revision: number;
-  /** number of rows, excluding the header */
-  lines: number;
-  /** number of rows added */
-  added: number;
-  /** number of rows removed */
-  removed: number;
-  /** codes that map to several other codes */
-  notes: string[];
-  dry_run?: boolean;
-}
-
-/** Translated is the code of another system. */
-export interface Translated {
-  code: string;
-}
-
-/** FailureGroup is the unresolved messages that share a cause: the service, the error code, the source line, and the error without its variable parts. */
-export interface FailureGroup {
-  /** ID of the group; the filter cause selects its messages */
-  cause: string;
-  /** the error, with numbers, IDs and quoted values replaced by * */
-  pattern: string;
-  /** number of unresolved messages */
-  count: number;
-  first: string;
-  last: string;
-  /** the newest attempt, which has the group's service, code and source line */
-  sample: Message;
-  /** the service that contains the source line: the sample's service, or one that it called */
-  source_service?: string;
-  /** hash of that service's package when the sample failed */
-  source_version?: string;
-}
-
-/** FailureGroupQuery selects failure groups; zero fields do not restrict. */
-export interface FailureGroupQuery {
-  service?: string;
-  cause?: string;
-}
-
-/** FailureGroups are the groups of all nodes that responded, the largest first. */
-export interface FailureGroups {
+/** RegisterQuery selects registers to read once. */
+export interface RegisterQuery {
+  /** default: this node; a serial connection always uses its own */
+  node?: string;
+  /** 0 means that of the connection */
+  unit?: number;
   /** at most 200 */
-  items: FailureGroup[];
-  /** number of unresolved messages, including those of omitted groups */
-  total: number;
-  /** the counts are incomplete, because a node is still indexing its messages or reading them took too long */
-  partial?: boolean;
-  coverage: Coverage;
+  registers: Register[];
 }
 
-/** FiguresRange is what was counted in a length of time, on all nodes together. */
-export interface FiguresRange {
-  scope: string;
-  /** the requested start, or the start of the retained data if later; see warning */
-  from: string;
-  to: string;
-  items: RangeFigures[];
-  /** totals across all names */
-  all: RangeFigures;
-  /** time series across all items, in chronological order */
-  points?: FiguresPoint[];
-  /** which data is missing, and why */
-  warning?: string;
+/** RegisterValues has one item per register of a [RegisterQuery], in the same order. */
+export interface RegisterValues {
+  node: string;
+  items: RegisterValue[];
 }
 
-/** RangeFigures are the figures of one name. */
-export interface RangeFigures {
+/** RegisterValue is the content of a register, or the reason why it has no value. */
+export interface RegisterValue {
   name: string;
-  count: number;
-  /** errors in the cluster or a remote system: status 500 or higher */
-  failed: number;
-  /** client errors: status 400 to 499 */
-  refused: number;
-  /** current value, if the period extends to the present */
-  in_flight: number;
-  per_second: number;
-  min_ms: number;
-  mean_ms: number;
-  p50_ms: number;
-  p90_ms: number;
-  p95_ms: number;
-  p99_ms: number;
-  p999_ms: number;
-  max_ms: number;
-  /** count multiplied by mean */
-  total_ms: number;
-  bytes_in: number;
-  bytes_out: number;
-  /** metrics for the comparison period */
-  before?: RangeFigures;
+  /** as the device sent them */
+  words?: number[];
+  /** decoded, before scale and offset */
+  raw: unknown;
+  /** as a channel would deliver it */
+  value: unknown;
+  /** Value in each byte order, for a number of 32 or 64 bits */
+  orders?: Record<string, unknown>;
+  /** the register contains a no-value marker, which Error names */
+  no_value?: boolean;
+  error?: string;
 }
 
-/** FiguresPoint is one part of a range. */
-export interface FiguresPoint {
-  /** start of the interval */
-  at: string;
-  count: number;
-  failed: number;
-  refused: number;
-  mean_ms: number;
-  p50_ms: number;
-  p99_ms: number;
+/** RegisterImport is a vendor's register list. */
+export interface RegisterImport {
+  /** CSV or xlsx, at most 2 MiB */
+  file: string;
+  /** by the name of a [RegisterOption] */
+  options?: Record<string, string>;
+}
+
+/** RegisterList is a parsed register list. It has no rows while an option lacks its value. */
+export interface RegisterList {
+  options: RegisterOption[];
+  /** columns that are not used */
+  ignored?: string[];
+  rows: RegisterRow[];
+}
+
+/** RegisterOption is a decision about how to read a register list. */
+export interface RegisterOption {
+  name: string;
+  /** empty if the user must choose */
+  value: string;
+  choices: string[];
+  /** a cell that the option applies to */
+  example?: string;
+}
+
+/** RegisterRow is a row of a register list, with either a register or an error. */
+export interface RegisterRow {
+  /** from 1 */
+  row: number;
+  /** as written in the file */
+  address: string;
+  register?: Register;
+  error?: string;
 }
 
 /** Flow is the graph of a cluster's message flows, with its recent traffic. */
@@ -1955,15 +1335,118 @@ export interface FlowEdge extends FlowTraffic {
   backlog?: number;
 }
 
-/** GoneLog is all or part of a node's message log that was lost before it expired. */
-export interface GoneLog {
-  node: string;
-  /** earlier messages are not affected; absent if all are */
-  from?: string;
-  /** later messages are not affected */
-  until: string;
-  /** removed or replaced (the node), restored (the cluster, from a backup), deleted or unreadable (a file of the log) */
-  reason: string;
+/** GenerateClientRequest asks for a TypeScript client of an HTTP API or a SOAP service. */
+export interface GenerateClientRequest {
+  /** name of the outgoing connection that the client calls */
+  name: string;
+  /** OpenAPI 3.0 or 3.1 document as JSON or YAML; at most 16 MiB */
+  document?: string;
+  /** use the WSDL that is stored in the connection, instead of document and operation */
+  wsdl?: boolean;
+  /** function of the operation whose request fields are returned */
+  operation?: string;
+}
+
+/** GeneratedClient is the result of a [GenerateClientRequest]. */
+export interface GeneratedClient {
+  title: string;
+  /** the document's first absolute server URL */
+  url?: string;
+  /** how to configure each security scheme of the document */
+  authentication: string[];
+  operations: ClientOperation[];
+  /** path of the client in a package */
+  path: string;
+  source: string;
+  /** a service that uses the client, and its test, by path */
+  example: Record<string, string>;
+  /** what was skipped or left untyped; the first 100 */
+  warnings: string[];
+  /** the scalar values that the requested operation accepts; at most 300 */
+  fields?: ClientField[];
+  /** optional fields were omitted to stay within the limit */
+  more_fields?: boolean;
+}
+
+/** ClientOperation is a function of a [GeneratedClient]. */
+export interface ClientOperation {
+  function: string;
+  method: string;
+  path: string;
+  summary?: string;
+  /** media type of the request body */
+  media_type?: string;
+}
+
+/** ClientField is a scalar value in the request of a [ClientOperation]. */
+export interface ClientField {
+  /** path, query, headers or body, followed by names; 0 stands for the elements of a list */
+  path: unknown[];
+  /** text, integer, decimal, date, dateTime or boolean */
+  type: string;
+  /** the value and everything that encloses it are required */
+  required?: boolean;
+  max_length?: number;
+  /** the allowed values, if there are at most 20 */
+  values?: string[];
+}
+
+/** DescribeWSDLRequest gives a WSDL either as files or as the soap settings of a connection. */
+export interface DescribeWSDLRequest {
+  /** a WSDL and the documents that it imports, in base64 by file name; at most 8 MiB and 501 files */
+  files?: Record<string, string>;
+  /** the text of the WSDL, instead of files */
+  wsdl?: string;
+  imports?: WSDLImport[];
+  port?: string;
+  version?: string;
+  /** name of the operation whose request fields are returned */
+  operation?: string;
+}
+
+/** WSDLDescription describes one port of a WSDL. */
+export interface WSDLDescription {
+  /** for files: the value of soap.wsdl */
+  wsdl?: string;
+  /** for files: the value of soap.imports */
+  imports?: WSDLImport[];
+  port: string;
+  version: string;
+  address: string;
+  /** all ports that use SOAP over HTTP */
+  ports: string[];
+  operations: WSDLOperation[];
+  warnings: string[];
+  /** the scalar values that the requested operation accepts; at most 300 */
+  fields?: WSDLField[];
+  /** optional fields were omitted to stay within the limit */
+  more_fields?: boolean;
+}
+
+/** WSDLOperation is an operation with the top-level properties of its messages. */
+export interface WSDLOperation {
+  name: string;
+  action: string;
+  /** ? marks an optional property, and [] an array */
+  input: string[];
+  /** null for a one-way operation */
+  output: string[];
+  /** why the operation cannot be called */
+  unsupported?: string;
+}
+
+/** WSDLField is a scalar value in the request of a [WSDLOperation]. */
+export interface WSDLField {
+  /** property names; 0 stands for the elements of a list */
+  path: unknown[];
+  /** text, integer, decimal, date, dateTime or boolean */
+  type: string;
+  /** the value is required whenever the innermost optional element around it is present */
+  required?: boolean;
+  /** the optional elements around the value, outermost first, each as the length of its path */
+  optional?: number[];
+  /** the allowed values, if there are at most 20 */
+  values?: string[];
 }
 
 /** ClusterHealth is the health model that the console, status, metrics and alerts share. */
@@ -2036,82 +1519,91 @@ export interface Affected {
   omitted?: number;
 }
 
-/** AlertRule is an effective rule: a built-in one, or an alert definition. */
-export interface AlertRule {
+/** SetupHost describes a host that is waiting for setup. */
+export interface SetupHost {
+  /** default name of the node */
   name: string;
-  condition: string;
-  /** warning or critical */
-  severity: string;
-  threshold?: number;
-  /** unit of the threshold: percent, messages, days or seconds; absent if the condition has no threshold */
-  unit?: string;
-  /** how long the condition must hold before an alert fires */
-  for_seconds: number;
-  /** name patterns that the rule is limited to */
-  objects?: string[];
-  /** findings are shown but never fire an alert */
-  no_alert?: boolean;
-  disabled?: boolean;
-  /** a built-in rule has this name */
-  built_in?: boolean;
-  /** an alert definition has this name; it replaces a built-in rule of the same name */
-  defined?: boolean;
+  version: string;
+  /** operating system and architecture, such as linux/amd64 */
+  platform: string;
+  /** every key of node.toml with the value that applies unless the setup changes it; credentials are hidden */
+  settings: Record<string, string>;
+  /** keys that a flag or environment variable on the host sets; the setup cannot change them */
+  fixed: string[];
+  /** path of a supported Python interpreter on the host */
+  python?: string;
+  /** command that grants the service the capabilities for a floating address or a port below 1024; absent unless the host runs the packaged service */
+  root_command?: string;
+  /** size of the backup uploaded so far */
+  backup_bytes: number;
+  /** present while a setup is running */
+  progress?: SetupProgress;
 }
 
-/** AlertRules lists the effective rules: the built-in ones first, then the others by name. */
-export interface AlertRules {
-  items: AlertRule[];
+/** SetupProgress is the state of a running setup. */
+export interface SetupProgress {
+  action: SetupAction;
+  /** for a restore, how much of it is complete */
+  percent: number;
+  /** for a join that awaits approval, the code that the administrator must see */
+  approval_code?: string;
 }
 
-/** IdentityProvider is an enabled definition of the kind identity, as the sign-in page shows it. */
-export interface IdentityProvider {
-  name: string;
-  /** oidc or ldap */
-  type: string;
-  label: string;
-}
-
-/** FinishOIDC completes a sign-in with OpenID Connect. */
-export interface FinishOIDC {
-  flow: string;
-  /** the query string of the provider's redirect; empty for the device flow */
-  response?: string;
-  /** return a bearer token instead of a cookie, for non-browser clients */
-  token?: boolean;
-  /** with token, a random secret of 32 to 200 bytes; the token is renewable if the response has a grant */
-  renewal?: string;
-}
-
-/** TestSignIn is one step of a test sign-in. LDAP has one step, with Account and Password. OpenID Connect starts with RedirectURI or Device, and finishes with Flow. */
-export interface TestSignIn {
-  /** for LDAP, the user name */
-  account?: string;
+/** Setup turns a waiting host into a node. */
+export interface Setup {
+  action: SetupAction;
+  /** values to write to node.toml, by key */
+  settings?: Record<string, string>;
+  /** for init, the password of the account admin; without one, the result contains a token */
   password?: string;
-  /** starts the code flow of OpenID Connect */
-  redirect_uri?: string;
-  /** starts the device flow of OpenID Connect */
-  device?: boolean;
-  /** finishes the flow that an earlier step returned */
-  flow?: string;
-  /** with flow, the query string of the provider's redirect */
-  response?: string;
+  /** for join, the join token */
+  token?: string;
+  /** for join, replace the failed node that the setting name identifies */
+  replace?: boolean;
+  /** for restore, the passphrase of the uploaded backup */
+  passphrase?: string;
+  /** for restore, contact no other system until an administrator resumes the cluster */
+  paused?: boolean;
+  /** with paused, start the tunnels anyway */
+  start_tunnels?: boolean;
+  /** for restore, the original cluster is gone, so this one takes over its OAuth 2 refresh tokens; otherwise it is a test copy, which needs its own */
+  replace_cluster?: boolean;
 }
 
-/** SignInReport is the result of a test sign-in. After a failure, it has what the provider had sent until then. */
-export interface SignInReport {
-  /** the started flow; the result follows in the next step */
-  pending?: OIDCFlow;
-  /** whether the user would get access */
-  ok: boolean;
-  /** why not, including the provider's own error */
-  error?: string;
-  /** the account that the user has or would get */
+/** SetupResult describes the node that a setup created. The node starts after the response. */
+export interface SetupResult {
+  node: string;
+  cluster: string;
+  /** control addresses of the node */
+  urls: string[];
+  /** sha256: followed by the fingerprint of the cluster's CA certificate */
+  ca: string;
+  /** the cluster's CA certificate in PEM */
+  ca_certificate: string;
+  /** for init, the name of the first administrator */
   account?: string;
-  role?: Role;
-  /** whether the provider issued what the desktop app needs to renew a sign-in */
-  renewable: boolean;
-  groups?: IdentityGroup[];
-  claims?: IdentityClaim[];
+  /** for init without a password, the first administrator's bearer token */
+  token?: string;
+  /** command to run as root on the host, because the settings require capabilities */
+  root_command?: string;
+  /** the node cannot open its ports until root_command has been run */
+  blocked?: boolean;
+  /** for restore, what the restored node lacks */
+  warnings?: string[];
+}
+
+/** InspectHost asks a node to describe a host that is waiting for setup. */
+export interface InspectHost {
+  /** the host's setup link, including its code */
+  link: string;
+}
+
+/** ForwardSetup asks a node to send a setup request to a waiting host. */
+export interface ForwardSetup {
+  /** the host's setup link, including its code */
+  link: string;
+  /** the action must be join */
+  setup: Setup;
 }
 
 /** Started says that a call runs and under which id its outcome will be. */
@@ -2347,6 +1839,12 @@ export interface HourLoad {
   jobs: string[];
 }
 
+/** RunDecision names what an operator has examined. */
+export interface RunDecision {
+  /** the attempt that was checked in the remote system; the request fails if the run has had another since */
+  attempt?: number;
+}
+
 /** JoinAsk is what a box sends that wants to become a node. */
 export interface JoinAsk {
   /** join token ID; if absent, an administrator must approve the request */
@@ -2433,10 +1931,304 @@ export interface DecideJoin {
 export interface WaitingBox extends JoinRequest {
 }
 
-/** BusinessKey is a named value, such as an order number, by which a message can be found. */
-export interface BusinessKey {
+/** WitnessAsk is what a witness sends that wants to take part, or another certificate. */
+export interface WitnessAsk {
+  /** join token ID; absent if the witness is already a member */
+  token?: string;
+  /** join token secret */
+  secret?: string;
+  /** display name */
   name: string;
-  value: string;
+  /** host:port at which the nodes reach the witness */
+  address: string;
+  /** certificate signing request for the witness's key, in DER */
+  request: string;
+}
+
+/** WitnessAnswer is what a witness has of the cluster. It has no key in it. */
+export interface WitnessAnswer {
+  cluster: string;
+  /** ODB replication group; the first group has no name */
+  group?: string;
+  network: string;
+  /** CA certificates that the nodes trust, in PEM */
+  authorities: string;
+  /** the witness's certificate, in PEM */
+  certificate: string;
+  nodes: Member[];
+  /** the upgrade_keys setting of the responding node */
+  upgrade_keys?: string;
+}
+
+/** KeyRotation says how far a change of gossip keys came. */
+export interface KeyRotation {
+  /** ID of the new key */
+  key: string;
+  /** every node uses the new key and has removed the old ones */
+  complete: boolean;
+  nodes: KeyedNode[];
+}
+
+/** KeyedNode is a node in a change of gossip keys. */
+export interface KeyedNode {
+  name: string;
+  /** key IDs, the active key first */
+  keys: string[];
+  error?: string;
+}
+
+/** ReplaceKeys asks for new keys in the place of all that the nodes share. */
+export interface ReplaceKeys {
+  /** names or IDs of nodes to evict first: those that are compromised or cannot take part */
+  without?: string[];
+  /** keep access tokens valid; otherwise all are revoked except the caller's */
+  keep_tokens?: boolean;
+}
+
+/** KeyReplacement is how far the last replacement of the cluster's keys has come. The cluster drives it: it goes on when the node that was asked dies. */
+export interface KeyReplacement {
+  id?: string;
+  /** none, running or done */
+  state: string;
+  /** trust, gossip, secrets, show or drop */
+  step?: string;
+  /** when the step started */
+  since?: string;
+  /** account that started the replacement */
+  by?: string;
+  begun?: string;
+  ended?: string;
+  /** node that coordinates the replacement */
+  driver?: string;
+  /** nodes that were evicted */
+  without?: string[];
+  /** nodes that have not confirmed the step, at most 10 */
+  waiting?: WaitingNode[];
+  /** hexadecimal SHA-256 of the new CA certificate */
+  authority?: string;
+  /** SHA-256 of the CA certificate being replaced */
+  before?: string;
+  /** ID of the new secret encryption key */
+  key?: string;
+  /** number of specs whose secrets were re-encrypted, including those in the history */
+  resealed?: number;
+  /** number of access tokens revoked */
+  tokens?: number;
+  /** new CA certificate in PEM format, for clients */
+  ca_cert?: string;
+  /** definitions with credentials that the old keys could decrypt; these credentials must be changed separately */
+  secrets?: string[];
+  /** database server whose password every node knows; absent if there is none */
+  odb?: string;
+}
+
+/** WaitingNode is a node that a replacement of keys waits for. */
+export interface WaitingNode {
+  name: string;
+  /** why the node has not confirmed */
+  error: string;
+}
+
+/** Secrets tells where the secrets of the configuration lie; none of them is shown. */
+export interface Secrets {
+  /** encryption keys, oldest first; the last key in the ring is the primary */
+  keys: SealKey[];
+  secrets: SecretPlace[];
+  /** a key rotation was started and has not completed */
+  rotating: boolean;
+}
+
+/** SealKey is a key that seals, by its id. */
+export interface SealKey {
+  id: string;
+  /** new secrets are encrypted with this key */
+  primary: boolean;
+  /** the key is not in this node's key ring, so its secrets cannot be decrypted */
+  missing?: boolean;
+  /** number of secrets in the configuration encrypted with this key */
+  secrets: number;
+}
+
+/** SecretPlace is where one secret of a definition lies. */
+export interface SecretPlace {
+  kind: string;
+  name: string;
+  pointer: string;
+  /** sealed, env, file or cred */
+  scheme: string;
+  /** the reference, unless the scheme is sealed */
+  ref?: string;
+  /** ID of the key that encrypted the secret */
+  key?: string;
+}
+
+/** RotateKeys begins a rotation, goes on with one that was begun, or with Key goes on with that one and no other. */
+export interface RotateKeys {
+  /** key from the previous response; omit to start a rotation or resume an incomplete one */
+  key?: string;
+}
+
+/** Rotation is how far a rotation is. Ask again with its key until it is finished. */
+export interface Rotation {
+  /** ID of the new primary key */
+  key: string;
+  /** number of definitions with encrypted secrets */
+  total: number;
+  /** number of those definitions encrypted with the new key */
+  done: number;
+  /** definitions that could not be re-encrypted and are unchanged */
+  failed: UnsealProblem[];
+  /** number of stored values of messages, dead letters, cursors and workflow runs re-encrypted so far */
+  messages?: number;
+  finished: boolean;
+  /** the last revision that the rotation created or observed */
+  revision: number;
+}
+
+/** UnsealProblem says why a definition's secrets could not be sealed anew. */
+export interface UnsealProblem {
+  kind: string;
+  name: string;
+  reason: string;
+}
+
+/** ForgetKeys takes all keys but the primary out of the key ring. */
+export interface ForgetKeys {
+  /** report what would become unreadable without deleting keys */
+  dry_run?: boolean;
+}
+
+/** ForgottenKeys are the keys that were taken away, or would be. */
+export interface ForgottenKeys {
+  keys: ForgottenKey[];
+  done: boolean;
+}
+
+/** ForgottenKey says which states of the configuration need a key: after a roll-back to one of them its secrets have to be given again. */
+export interface ForgottenKey {
+  id: string;
+  /** first revision with a secret that only this key can decrypt; absent if none */
+  first?: number;
+  /** last revision with such a secret */
+  last?: number;
+}
+
+/** LogLine is a line of a node's log. */
+export interface LogLine {
+  at: string;
+  node: string;
+  /** debug, info, warn or error */
+  level: string;
+  component?: string;
+  message: string;
+  cid?: string;
+  /** object with the remaining fields */
+  fields?: unknown;
+}
+
+/** LogLines are those of all nodes that answered, the oldest first. */
+export interface LogLines {
+  items: LogLine[];
+  /** value of before for older lines; absent if there are none */
+  older?: string;
+  /** value of after for subsequent lines; absent in responses to before */
+  cursor?: string;
+  /** with after or oldest, more lines are already available */
+  more?: boolean;
+  coverage: Coverage;
+}
+
+/** Mailbox is the body of [ConnectMailbox]. */
+export interface Mailbox {
+  /** microsoft or google */
+  provider: string;
+  /** name of the security definition; the connections are NAME-smtp and NAME-imap */
+  name: string;
+  /** mail address of the mailbox */
+  address: string;
+  /** for microsoft, the directory (tenant) ID or domain */
+  tenant?: string;
+  /** ID of the application at the provider */
+  client_id: string;
+  /** secret of the application, or an env:, file: or cred: reference */
+  client_secret: string;
+  /** create an SMTP connection */
+  send?: boolean;
+  /** create an IMAP connection */
+  receive?: boolean;
+  /** save the connections even if a test fails */
+  save_anyway?: boolean;
+  /** replaces the provider's */
+  authorization_url?: string;
+  /** replaces the provider's */
+  token_url?: string;
+  /** replaces the provider's */
+  scopes?: string[];
+  /** HOST or HOST:PORT; replaces the provider's */
+  smtp_server?: string;
+  /** HOST or HOST:PORT; replaces the provider's */
+  imap_server?: string;
+  /** required, starttls or none; replaces the provider's for both connections */
+  tls_mode?: string;
+  /** PEM CA certificates that verify the servers and the token endpoint */
+  ca?: string;
+  /** private networks in which the servers and the token endpoint may be */
+  allow?: string[];
+  /** HTTP proxy for the token endpoint */
+  proxy_url?: string;
+}
+
+/** MailboxResult says how far a mailbox is connected. */
+export interface MailboxResult {
+  /** sign_in_required, test_failed or saved */
+  state: string;
+  /** name of the security definition, which is saved in every state */
+  security: string;
+  /** empty while a sign-in is required */
+  connections: MailboxConnection[];
+}
+
+/** MailboxConnection is a connection of a mailbox, with the result of its test. */
+export interface MailboxConnection {
+  name: string;
+  /** smtp or imap */
+  type: string;
+  test: ConnectionTest;
+}
+
+/** FailureGroup is the unresolved messages that share a cause: the service, the error code, the source line, and the error without its variable parts. */
+export interface FailureGroup {
+  /** ID of the group; the filter cause selects its messages */
+  cause: string;
+  /** the error, with numbers, IDs and quoted values replaced by * */
+  pattern: string;
+  /** number of unresolved messages */
+  count: number;
+  first: string;
+  last: string;
+  /** the newest attempt, which has the group's service, code and source line */
+  sample: Message;
+  /** the service that contains the source line: the sample's service, or one that it called */
+  source_service?: string;
+  /** hash of that service's package when the sample failed */
+  source_version?: string;
+}
+
+/** FailureGroupQuery selects failure groups; zero fields do not restrict. */
+export interface FailureGroupQuery {
+  service?: string;
+  cause?: string;
+}
+
+/** FailureGroups are the groups of all nodes that responded, the largest first. */
+export interface FailureGroups {
+  /** at most 200 */
+  items: FailureGroup[];
+  /** number of unresolved messages, including those of omitted groups */
+  total: number;
+  /** the counts are incomplete, because a node is still indexing its messages or reading them took too long */
+  partial?: boolean;
+  coverage: Coverage;
 }
 
 /** SearchScope says what a search of the message log could not cover, other than unreachable nodes. */
@@ -2476,40 +2268,6 @@ export interface Timeline {
   more?: boolean;
   coverage: Coverage;
   scope: SearchScope;
-}
-
-/** KeyValue is an entry of the key/value store. */
-export interface KeyValue {
-  key: string;
-  /** value, list or hash */
-  type: string;
-  /** any JSON; omitted in entry lists */
-  value?: unknown;
-  /** number of bytes in a value, items in a list or fields in a hash */
-  size: number;
-  /** value contains only part of the list or hash */
-  partial?: boolean;
-  /** absent if it never expires */
-  expires?: string;
-}
-
-/** KeyValues are entries by their keys. */
-export interface KeyValues {
-  items: KeyValue[];
-  /** value of after for the next page; absent on the last page */
-  next?: string;
-}
-
-/** SetKeyValue stores a value. */
-export interface SetKeyValue {
-  /** any JSON */
-  value: unknown;
-  /** a duration such as 10m; omit for no expiry */
-  expires_in?: string;
-  /** store only if the key does not exist */
-  absent?: boolean;
-  /** store only if the current value equals this one, as it was read */
-  was?: unknown;
 }
 
 /** Resolution says why a failed message needs no further action. */
@@ -2564,217 +2322,6 @@ export interface DiscardedMessages {
   /** value of the query's after for the next page; absent on the last page */
   next?: string;
   coverage: Coverage;
-}
-
-/** LogLine is a line of a node's log. */
-export interface LogLine {
-  at: string;
-  node: string;
-  /** debug, info, warn or error */
-  level: string;
-  component?: string;
-  message: string;
-  cid?: string;
-  /** object with the remaining fields */
-  fields?: unknown;
-}
-
-/** LogLines are those of all nodes that answered, the oldest first. */
-export interface LogLines {
-  items: LogLine[];
-  /** value of before for older lines; absent if there are none */
-  older?: string;
-  /** value of after for subsequent lines; absent in responses to before */
-  cursor?: string;
-  /** with after or oldest, more lines are already available */
-  more?: boolean;
-  coverage: Coverage;
-}
-
-/** ProjectSource identifies a project and its definitions across promotions. */
-export interface ProjectSource {
-  /** ID of the exporting cluster, or any stable text; without it, no deletion is proposed */
-  id?: string;
-  /** for display */
-  name?: string;
-  /** revision of the exporting cluster */
-  revision?: number;
-  /** the project is a part of the source, so a missing definition is not a deletion */
-  partial?: boolean;
-  /** revision of the source that last deleted a definition */
-  last_deletion?: number;
-  /** by KIND/NAME or package/NAME; a definition without an entry is matched by name */
-  definitions?: Record<string, SourceDefinition>;
-}
-
-/** SourceDefinition is the identity of a definition or package in its source. */
-export interface SourceDefinition {
-  id?: string;
-  /** revision of the source that last changed it */
-  revision?: number;
-  /** exported only because a selected definition needs it */
-  dependency?: boolean;
-  /** the project folder has changes of it that no export wrote */
-  edited?: boolean;
-  /** newest first; they identify a rename on a cluster that has not recorded the ID */
-  former_names?: string[];
-}
-
-/** MergeAnswers decides on the items of a merge. An entry is an item's ID, or a prefix that names a definition or an object in it. The most specific entry applies. */
-export interface MergeAnswers {
-  /** use the source's value; all settles conflicts only; a site field must be named */
-  take?: string[];
-  /** use the cluster's value until the source changes it again; all settles conflicts only */
-  keep?: string[];
-  /** leave unchanged now, and offer it again in the next merge */
-  skip?: string[];
-  /** values for this cluster by KIND/NAME/FIELD, such as the address and secret of a new connection; null is the default */
-  values?: Record<string, unknown>;
-}
-
-/** MergeRequest promotes a project with a three-way merge. */
-export interface MergeRequest {
-  source?: ProjectSource;
-  documents?: Document[];
-  packages?: Package[];
-  /** a file that differs from the active one only in its line endings or byte order mark counts as unchanged */
-  from_folder?: boolean;
-  /** names of the documents that are not part of the project; they are applied as written */
-  local?: string[];
-  /** merge only these, as KIND/NAME or package/NAME */
-  select?: string[];
-  answers?: MergeAnswers;
-  /** delete what this source created and has since deleted */
-  prune?: boolean;
-  /** ignore earlier promotions and do not record this one, as for copying a hotfix back */
-  untracked?: boolean;
-  /** reject the request unless the plan still has this digest; repeating the source's latest applied request returns its revision */
-  digest?: string;
-  /** reject the request unless the ODB is at this revision */
-  revision?: number;
-  /** reason recorded in the change log */
-  reason?: string;
-  /** apply even if a node cannot run the packages; that node is taken out of rotation */
-  force?: boolean;
-}
-
-/** RevertRequest undoes one revision. In the result, the source is the state before that revision. */
-export interface RevertRequest {
-  /** the revision to undo */
-  revision: number;
-  answers?: MergeAnswers;
-  /** return the plan without applying it */
-  dry_run?: boolean;
-  /** reject the request unless the plan still has this digest */
-  digest?: string;
-  /** reason recorded in the change log */
-  reason?: string;
-}
-
-/** MergeItem is one difference between the source and the cluster. */
-export interface MergeItem {
-  /** for answers: KIND/NAME, KIND/NAME/FIELD, KIND/NAME/name for a rename, package/NAME, or source */
-  id: string;
-  kind: string;
-  /** name in the source; for a deletion, on the cluster */
-  name: string;
-  /** with dots, such as tls.ca */
-  field?: string;
-  /** what copying does */
-  op: Op;
-  /** copy, retain or conflict, after the answers */
-  action: string;
-  /** source_changed, target_changed, both_changed, no_origin, site, cluster_setting, protected, dependency, not_pruned, shared, no_code, duplicate, subscription, older_source or value */
-  cause: string;
-  /** take, keep or skip, if an answer applies */
-  answer?: string;
-  /** absent for the default; secrets are masked, and long values abbreviated */
-  source?: unknown;
-  target?: unknown;
-  /** the source has changed this field since the last promotion */
-  source_changed?: boolean;
-  /** for protected and duplicate, the other definition; for older_source, the outdated one */
-  related?: string;
-  /** ID of the definition on the cluster; KIND/NAME for services and packages */
-  target_id?: string;
-  /** the local change, if it is in the recent history */
-  changed?: Attribution;
-}
-
-/** Attribution says who made a change, when and why. */
-export interface Attribution {
-  revision: number;
-  at: string;
-  actor: string;
-  reason?: string;
-}
-
-/** MergeNotice is a risk or an error of a plan. */
-export interface MergeNotice {
-  /** risks: backlog, subscription, site_copied, site_retained, secret_restored, security_removed, stops_running, reads_from_start, possible_duplicate; errors: invalid, duplicate_id, name_in_use, unknown_item, key_mismatch, secret_missing, undefined_variable */
-  code: string;
-  /** KIND/NAME or KIND/NAME/FIELD */
-  item?: string;
-  message: string;
-}
-
-/** Merge is the plan or the result of a merge or revert. A plan with conflicts or errors cannot be applied. */
-export interface Merge {
-  /** the new revision, or the current one if nothing changed */
-  revision: number;
-  applied: boolean;
-  /** identifies what is copied, the conflicts and the kinds of risks; equal on clusters with the same plan */
-  digest: string;
-  items: MergeItem[];
-  /** number of items that need an answer */
-  conflicts: number;
-  errors?: MergeNotice[];
-  risks?: MergeNotice[];
-  /** the resulting changes of definitions */
-  changes: Change[];
-  /** packages that differ; changed is false unless the source's version is copied */
-  packages?: PlannedPackage[];
-  warnings?: string[];
-  /** whether the responding node has activated the applied revision */
-  running?: boolean;
-  /** changed definitions that the node cannot activate */
-  problems?: OdbProblem[];
-  /** variables that the copied definitions or code use and the cluster lacks */
-  missing_variables?: string[];
-}
-
-/** Drift is what has changed on a cluster since it was promoted to. */
-export interface Drift {
-  revision: number;
-  /** the latest promotion from each source, newest first */
-  promotions: Promotion[];
-  items: DriftItem[];
-}
-
-/** Promotion is the release of one source that a cluster has. */
-export interface Promotion {
-  source: string;
-  source_name?: string;
-  source_revision?: number;
-  applied: Attribution;
-}
-
-/** DriftItem is one local change of something that was promoted. */
-export interface DriftItem {
-  source: string;
-  /** a kind of definition, or package */
-  kind: string;
-  name: string;
-  field?: string;
-  /** update, rename or delete */
-  op: Op;
-  /** absent for the default; long values are abbreviated */
-  promoted?: unknown;
-  current?: unknown;
-  /** ID of the definition; KIND/NAME for services and packages */
-  target_id: string;
-  /** absent if the change is not in the recent history */
-  changed?: Attribution;
 }
 
 /** Message is one that came through the cluster, and what became of it. */
@@ -2889,7 +2436,7 @@ export interface MessageQuery {
   /** text to find in the error, path or stored content; FIELD=VALUE matches a field */
   search?: string;
   /** 1 to 1000; default 100 */
-  limit?: number;
+  limit?: Limit;
   /** next from the previous response */
   after?: string;
   /** only failed messages that have not been resent or discarded */
@@ -3076,6 +2623,145 @@ export interface ResentMessages {
   coverage: Coverage;
 }
 
+/** Balancer is how requests are spread over the nodes. */
+export interface Balancer {
+  /** cluster-wide view of each node */
+  nodes: Backend[];
+  /** each responding node's view of every node, including itself */
+  views: Backend[];
+  /** queued requests on all nodes */
+  queued: number;
+  /** requests that no node served since each node started, by rejection code */
+  refused: Record<string, number>;
+  coverage: Coverage;
+}
+
+/** Backend is a node as one that gets requests. */
+export interface Backend {
+  name: string;
+  /** name of the node that reports this view */
+  by?: string;
+  /** up, down, draining or maintenance */
+  state: string;
+  since: string;
+  /** why the node receives no requests, or less than its share */
+  why?: string;
+  weight: number;
+  /** in-flight requests; in another node's view, only those that the other node forwarded */
+  in_flight: number;
+  requests: number;
+  /** request rate over the last 30 to 60 seconds */
+  per_second: number;
+  /** requests for which the node returned no complete response */
+  errors: number;
+  /** requests retried on this node after they failed on another */
+  retries: number;
+  /** number of times the node was ejected for failed or slow responses */
+  ejections: number;
+  p50_ms: number;
+  p95_ms: number;
+  p99_ms: number;
+  /** time of the last health check by another node */
+  checked_at?: string;
+  check_ms?: number;
+  check_error?: string;
+}
+
+/** RequestRecord is what is known of a request that runs, or what became of it. */
+export interface RequestRecord {
+  /** name of the node that received the request from the client */
+  node: string;
+  /** name of the node that is handling or last handled the request; empty if none */
+  backend?: string;
+  began: string;
+  /** address and port */
+  client: string;
+  method: string;
+  host: string;
+  path: string;
+  proto: string;
+  /** correlation ID */
+  cid: string;
+  /** response status; 0 if there was no response */
+  status?: number;
+  /** done, cut (the response was interrupted), canceled (the client disconnected) or a rejection code; empty while in flight */
+  end?: string;
+  /** cause of the failure */
+  why?: string;
+  bytes_in?: number;
+  bytes_out?: number;
+  /** number of nodes tried earlier */
+  retries?: number;
+  /** time until the request was dispatched to the backend */
+  queue_ms?: number;
+  /** time to connect to another node; absent if a connection was reused */
+  connect_ms?: number;
+  /** time to the first byte of the response */
+  first_byte_ms?: number;
+  /** total duration, or elapsed time while in flight */
+  total_ms: number;
+}
+
+/** RequestRecords are requests of all nodes. */
+export interface RequestRecords {
+  items: RequestRecord[];
+  /** total number of requests; items contains at most 1000 */
+  count: number;
+  coverage: Coverage;
+}
+
+/** CertificateSummary describes the server certificate of a chain. */
+export interface CertificateSummary {
+  /** host names and addresses for which it is valid */
+  hosts: string[];
+  issuer: string;
+  /** in hexadecimal */
+  serial: string;
+  from: string;
+  until: string;
+}
+
+/** CertificateTexts is the body of [DescribeCertificates]. */
+export interface CertificateTexts {
+  /** each is a certificate in PEM, optionally with its chain */
+  texts: string[];
+}
+
+/** CertificateDescription is the result for one text. */
+export interface CertificateDescription {
+  /** absent if the text has no readable certificate */
+  summary?: CertificateSummary;
+}
+
+/** CertificateFile is an uploaded file. */
+export interface CertificateFile {
+  /** used in error messages */
+  name: string;
+  /** PEM, DER, PKCS#7 or PKCS#12 */
+  content: string;
+}
+
+/** CertificateUpload is the body of [ReadCertificateFiles]. */
+export interface CertificateUpload {
+  /** name of the definition, which need not exist yet; default: derived from the first host */
+  name?: string;
+  /** at most 20, in any order */
+  files: CertificateFile[];
+  /** of a PKCS#12 file */
+  password?: string;
+}
+
+/** UploadedCertificate has the fields of a certificate definition, or the reason why the files are unusable. */
+export interface UploadedCertificate {
+  /** the only definition in which key is valid */
+  name?: string;
+  /** the certificate and its chain, in PEM */
+  certificate?: string;
+  /** reference to the encrypted key; absent if the files have none */
+  key?: unknown;
+  problem?: Notice;
+}
+
 /** SetRotation is what a node is to do. */
 export interface SetRotation {
   /** online, draining or maintenance */
@@ -3137,72 +2823,245 @@ export interface Link {
   silent: boolean;
 }
 
-/** KeyRotation says how far a change of gossip keys came. */
-export interface KeyRotation {
-  /** ID of the new key */
+/** Node is one box. */
+export interface Node {
+  name: string;
+  id: string;
+  /** up, down or unknown */
+  state: string;
+  since: string;
+  /** online, draining or maintenance */
+  rotation: string;
+  /** relative share of the cluster's requests, 0 to 1000; default 100 */
+  weight: number;
+  in_flight: number;
+  roles: string[];
+  leader: boolean;
+  term: number;
+  revision: number;
+  ready: boolean;
+  version: string;
+  traffic: string;
+  control: string;
+  pid: number;
+  gossip: string;
+  joined: string;
+  /** when the node was last seen; year 1 if not since the responding node started */
+  heard: string;
+  /** names of the other nodes that can see this node */
+  seen_by: string[];
+  /** why the node is not up or not ready */
+  why?: string;
+  /** number of definitions that the node could not activate */
+  problems: number;
+  /** this is the responding node */
+  local: boolean;
+  /** process start time; year 1 if the node is not responding */
+  started: string;
+  /** expiry of the node's certificate; absent if the node is not responding */
+  certificate_ends?: string;
+  /** a supervisor restarts the node when it exits for a restart */
+  supervised: boolean;
+  /** peers that must use the PROXY protocol on the traffic port; absent if there are none or the node is not responding */
+  proxy_protocol?: string;
+  /** this node's view of the floating address; absent if none is configured or the node is not responding */
+  floating?: Floating;
+  /** the node has joined the cluster but has never started; its state is unknown */
+  joining?: boolean;
+  /** the rotation is draining and the node has reported that no work is running */
+  drained?: boolean;
+  /** absent if the node is not responding or runs an earlier release */
+  resources?: NodeResources;
+  /** running work of every kind; absent if it is unknown, because the node is not responding or runs an earlier release */
+  work?: RunningWork;
+}
+
+/** NodeResources is the current resource usage of a node's process. */
+export interface NodeResources {
+  /** recent CPU usage of the process; 100 means all available cores */
+  cpu_percent: number;
+  /** number of cores available to the process */
+  cpus: number;
+  /** memory used by the process */
+  memory_bytes: number;
+  /** memory of the host or container; absent if unknown */
+  memory_limit_bytes?: number;
+  /** used space on the file system of the data directory */
+  disk_used_bytes?: number;
+  /** used and available space on that file system; absent if unknown */
+  disk_total_bytes?: number;
+  /** channel traffic on this node in the last minute */
+  requests_per_second: number;
+}
+
+/** Floating is the floating address, which one node of the cluster has at a time, as the node knows it that tells. */
+export interface Floating {
+  /** without the prefix length */
+  address: string;
+  /** name of the node that holds the address; empty if none */
+  node: string;
+  /** why the reporting node cannot take over the address, and how to fix it; empty if it can */
+  why?: string;
+}
+
+/** Certificates are the cluster's authority and what its nodes show; never a key. */
+export interface Certificates {
+  authority: Certificate;
+  nodes: NodeCertificate[];
+  /** certificates and PGP keys in definitions and node settings, the first to expire first */
+  configured?: ConfiguredCertificate[];
+}
+
+/** Certificate is what a certificate says. */
+export interface Certificate {
+  subject: string;
+  issuer: string;
+  /** in hexadecimal */
+  serial: string;
+  /** certificate hash in hexadecimal; for the CA, this is the pinned fingerprint */
+  sha256: string;
+  from: string;
+  until: string;
+  /** host names and addresses for which the certificate is valid */
+  hosts?: string[];
+  /** origin of a traffic port certificate: a file or directory on the node, or certificate/NAME */
+  source?: string;
+  /** the traffic port serves this certificate to clients that send no host name or one that matches no certificate */
+  default?: boolean;
+  /** the cluster renews it through ACME, and the renewal is not overdue */
+  automatic?: boolean;
+}
+
+/** NodeCertificate is what one node shows at its ports. */
+export interface NodeCertificate {
+  node: string;
+  /** control port certificate, issued by the cluster's CA */
+  control?: Certificate;
+  /** when the node renews it automatically */
+  renews?: string;
+  /** default traffic port certificate, which an administrator must renew; absent for plain HTTP */
+  traffic?: Certificate;
+  /** all traffic port certificates, the default first */
+  serves?: Certificate[];
+  /** why the certificates are unavailable */
+  error?: string;
+}
+
+/** OnceRecord is the record of a ctx.once operation, or of a device write or workflow step whose outcome is unknown. */
+export interface OnceRecord {
   key: string;
-  /** every node uses the new key and has removed the old ones */
-  complete: boolean;
-  nodes: KeyedNode[];
-}
-
-/** KeyedNode is a node in a change of gossip keys. */
-export interface KeyedNode {
-  name: string;
-  /** key IDs, the active key first */
-  keys: string[];
-  error?: string;
-}
-
-/** LastMessages has the time of each channel's most recent message. */
-export interface LastMessages {
-  /** by channel name; absent if no responding node has received a message since it started */
-  channels: Record<string, string>;
-  coverage: Coverage;
-}
-
-/** TestConnection asks for a test of an outgoing connection that need not be saved. */
-export interface TestConnection {
-  /** name under which the spec would be saved; required to use the stored secrets of that connection */
-  name?: string;
-  spec: unknown;
-}
-
-/** Verification is the result of checking how a database handles values and transactions. */
-export interface Verification {
-  name: string;
-  /** every check passed */
-  ok: boolean;
-  /** the node that ran the checks */
+  /** once, write, mail, hl7, commit or step */
+  kind: string;
+  /** running, done or lost (the outcome is unknown) */
+  state: string;
+  /** changes with each attempt and decision */
+  version: string;
+  /** when the operation started */
+  at: string;
+  /** only for a result */
+  expires?: string;
   node: string;
-  took_ms: number;
-  /** in order; they end early if the connection or the temporary table is unusable */
-  checks: VerificationCheck[];
-}
-
-/** VerificationCheck is one check of a [Verification]. */
-export interface VerificationCheck {
-  /** a stable identifier, such as decimal, time_zone or rollback */
-  name: string;
-  ok: boolean;
-  error?: string;
-  /** a code for the error, if it is of a known type */
-  cause?: Cause;
-}
-
-/** ConnectionTest is the result of testing a connection on one node. */
-export interface ConnectionTest {
-  ok: boolean;
-  /** the node that ran the test */
-  node: string;
-  took_ms: number;
-  /** the step that failed: settings, DNS, TCP, TLS, login, permission or ping */
+  /** absent in a record of an earlier release */
+  service?: string;
+  cid?: string;
+  /** the last connection on which the operation may have had an effect, if known */
+  connection?: string;
+  /** the address of a device write, or the tables of a commit */
+  target?: string;
+  /** the value of a device write, or the first row of a commit; may be truncated. It requires messages.read_role */
+  value?: string;
+  /** why the value is absent: role, settings (messages.content or messages.redact) or key (it cannot be decrypted, nor can the business keys) */
+  withheld?: string;
+  keys?: BusinessKey[];
+  warning?: string;
+  /** those who may have received a mail; may be truncated. Like subject, it is withheld like a value */
+  recipients?: string;
+  /** of a mail; for an HL7 message, its type and control ID */
+  subject?: string;
+  /** with run and step, identifies a record of the kind step */
+  workflow?: string;
+  run?: string;
   step?: string;
-  error?: string;
-  /** what the test did not verify */
-  note?: string;
-  /** a code for the error, if it is of a known type */
+  /** of the warning */
   cause?: Cause;
+}
+
+/** OnceDecision is an operator's statement that an operation happened (settle) or did not (release). */
+export interface OnceDecision {
+  key: string;
+  /** the listed version; any other causes a conflict */
+  version?: string;
+  /** what ctx.once or the workflow step returns; required to settle either */
+  result?: unknown;
+  /** release a completed operation, so that it runs again, or settle it with another result */
+  force?: boolean;
+  /** do not resend the messages that failed on this key */
+  no_resend?: boolean;
+}
+
+/** OnceDecided reports a stored decision. */
+export interface OnceDecided {
+  key: string;
+  /** the unresolved messages that had failed on this key */
+  resent: Resent[];
+  /** why messages may still need a resend */
+  warning?: string;
+  /** the parts of warning, with their causes */
+  notices?: Notice[];
+}
+
+/** ClusterPause says whether a restore or salvage keeps the cluster from contacting other systems. */
+export interface ClusterPause {
+  paused: boolean;
+  reason?: string;
+  since?: string;
+  /** number of items that have not been resumed */
+  waiting: number;
+  /** what the pause applies to, connections first; absent in the cluster's status */
+  items?: PausedItem[];
+  /** why backlog and own_pause may be missing from the items */
+  warning?: string;
+  /** restore or salvage */
+  cause?: Cause;
+}
+
+/** PausedItem is something that can be resumed individually. */
+export interface PausedItem {
+  /** kind of the definition, or cluster for the floating address */
+  kind: string;
+  name: string;
+  paused: boolean;
+  /** KIND/NAME of the paused connections that its definition or its service's code names */
+  needs?: string[];
+  /** the job or backup schedule also has a pause of its own, or the channel a restored backlog, which resuming does not release */
+  own_pause?: boolean;
+  /** the stored messages that the channel delivers once it is resumed */
+  backlog?: Subscription;
+}
+
+/** ResumeCluster selects what to resume. Exactly one field must be set. */
+export interface ResumeCluster {
+  /** KIND/NAME of each item */
+  items?: string[];
+  /** resume everything and end the pause */
+  all?: boolean;
+}
+
+/** RestoreDecision decides on channels after a restore. Exactly one of Channels and All must be set. */
+export interface RestoreDecision {
+  /** deliver or discard a restored backlog, deliver from the restored position of a source, or dismiss the item about the request IDs of an MCP channel */
+  decision: string;
+  /** their names, or those of jobs */
+  channels?: string[];
+  /** all channels and jobs that wait for this decision */
+  all?: boolean;
+}
+
+/** RestoreDecided is the result of a [RestoreDecision]. */
+export interface RestoreDecided {
+  channels: string[];
+  /** number of restored messages that were released or deleted */
+  messages: number;
 }
 
 /** CopyODB asks for the ODB to be moved to another database. */
@@ -3248,6 +3107,16 @@ export interface TableSum {
   rows: number;
   /** checksum of the rows in canonical form */
   sha256: string;
+}
+
+/** AcceptedODB says what was given up for an ODB that was behind. */
+export interface AcceptedODB {
+  /** the revision that is now active */
+  revision: number;
+  /** the previously active revision */
+  was: number;
+  /** accounts that the node knew but the ODB does not contain */
+  lost_accounts?: string[];
 }
 
 /** ODBComparison is what the comparisons of a replicated ODB's replicas have shown. */
@@ -3367,166 +3236,77 @@ export interface RescueRisk {
   detail: string;
 }
 
-/** OnceRecord is the record of a ctx.once operation, or of a device write or workflow step whose outcome is unknown. */
-export interface OnceRecord {
-  key: string;
-  /** once, write, mail, hl7, commit or step */
-  kind: string;
-  /** running, done or lost (the outcome is unknown) */
-  state: string;
-  /** changes with each attempt and decision */
-  version: string;
-  /** when the operation started */
-  at: string;
-  /** only for a result */
-  expires?: string;
-  node: string;
-  /** absent in a record of an earlier release */
-  service?: string;
-  cid?: string;
-  /** the last connection on which the operation may have had an effect, if known */
-  connection?: string;
-  /** the address of a device write, or the tables of a commit */
-  target?: string;
-  /** the value of a device write, or the first row of a commit; may be truncated. It requires messages.read_role */
-  value?: string;
-  /** why the value is absent: role, settings (messages.content or messages.redact) or key (it cannot be decrypted, nor can the business keys) */
-  withheld?: string;
-  keys?: BusinessKey[];
-  warning?: string;
-  /** those who may have received a mail; may be truncated. Like subject, it is withheld like a value */
-  recipients?: string;
-  /** of a mail; for an HL7 message, its type and control ID */
-  subject?: string;
-  /** with run and step, identifies a record of the kind step */
-  workflow?: string;
-  run?: string;
-  step?: string;
-  /** of the warning */
-  cause?: Cause;
+/** RetentionChange is a retention as a request sets it: older programs do not know of runs. */
+export interface RetentionChange {
+  /** days to retain change log revisions */
+  history_days: number;
+  /** maximum number of revisions to retain; the oldest are removed first */
+  history_revisions: number;
+  /** days to retain audit log entries */
+  audit_days: number;
+  /** number of recent versions to retain per package, even if unused */
+  package_versions: number;
+  /** days to retain finished runs of jobs and workflows; omit to leave unchanged */
+  run_days?: number;
 }
 
-/** OnceQuery selects records, in the order of their keys. */
-export interface OnceQuery {
-  lost?: boolean;
-  service?: string;
-  after?: string;
-  limit?: number;
-}
-
-/** OnceDecision is an operator's statement that an operation happened (settle) or did not (release). */
-export interface OnceDecision {
-  key: string;
-  /** the listed version; any other causes a conflict */
-  version?: string;
-  /** what ctx.once or the workflow step returns; required to settle either */
-  result?: unknown;
-  /** release a completed operation, so that it runs again, or settle it with another result */
-  force?: boolean;
-  /** do not resend the messages that failed on this key */
-  no_resend?: boolean;
-}
-
-/** OnceDecided reports a stored decision. */
-export interface OnceDecided {
-  key: string;
-  /** the unresolved messages that had failed on this key */
-  resent: Resent[];
-  /** why messages may still need a resend */
-  warning?: string;
-  /** the parts of warning, with their causes */
-  notices?: Notice[];
-}
-
-/** ClusterPause says whether a restore or salvage keeps the cluster from contacting other systems. */
-export interface ClusterPause {
-  paused: boolean;
-  reason?: string;
-  since?: string;
-  /** number of items that have not been resumed */
-  waiting: number;
-  /** what the pause applies to, connections first; absent in the cluster's status */
-  items?: PausedItem[];
-  /** why backlog and own_pause may be missing from the items */
-  warning?: string;
-  /** restore or salvage */
-  cause?: Cause;
-}
-
-/** PausedItem is something that can be resumed individually. */
-export interface PausedItem {
-  /** kind of the definition, or cluster for the floating address */
-  kind: string;
+/** Document is one file of definitions, YAML or JSON. */
+export interface Document {
+  /** file name, used in error messages */
   name: string;
-  paused: boolean;
-  /** KIND/NAME of the paused connections that its definition or its service's code names */
-  needs?: string[];
-  /** the job or backup schedule also has a pause of its own, or the channel a restored backlog, which resuming does not release */
-  own_pause?: boolean;
-  /** the stored messages that the channel delivers once it is resumed */
-  backlog?: Subscription;
+  /** YAML or JSON with one or more documents */
+  text: string;
 }
 
-/** ResumeCluster selects what to resume. Exactly one field must be set. */
-export interface ResumeCluster {
-  /** KIND/NAME of each item */
-  items?: string[];
-  /** resume everything and end the pause */
-  all?: boolean;
+/** PlanRequest is the configuration as it shall be. */
+export interface PlanRequest {
+  documents: Document[];
+  /** for each kind in the documents, delete definitions that no document contains */
+  prune?: boolean;
+  /** code to activate in the same revision; if present, references are checked too, and a service's document may omit engine, package and hash */
+  packages?: Package[];
+  /** the packages come from a project folder: a file that differs from the active one only in its line endings or byte order mark counts as unchanged */
+  from_folder?: boolean;
+  /** with packages, the project's identity; applying it records the origins for later merges */
+  source?: ProjectSource;
+  /** with source, names of the documents that are not part of the project */
+  local?: string[];
+  /** instead of documents and packages: definitions, as KIND/NAME, whose deletion is planned. References to them are not checked */
+  delete?: string[];
 }
 
-/** Problem is what the API answers when it refuses or fails (application/problem+json, RFC 9457). As an error it is a [*Problem]. */
-export interface Problem {
-  /** always about:blank; use code to distinguish errors */
-  type: string;
-  /** HTTP status text */
-  title: string;
-  /** HTTP status */
-  status: number;
-  /** stable, machine-readable error code */
-  code: string;
-  /** human-readable description of what failed and why */
-  detail?: string;
-  /** correlation ID, also recorded in the node's log */
-  cid?: string;
-  /** every validation error with its JSON pointer */
-  errors?: Fault[];
-  /** for a conflict, the current object */
-  current?: unknown;
-  /** compiler messages, if a deployment does not compile */
-  messages?: BuildMessage[];
-  /** name of the failed service; absent if the error comes from the API itself */
-  service?: string;
-  /** additional details provided by the failed service */
-  details?: unknown;
-  /** underlying cause of a service or deployment failure; returned only to developers */
-  cause?: string;
-  /** stack trace of the failed service; returned only to developers */
-  stack?: string;
-  /** with enrollment_required, the second factor to set up; repeat the sign-in with its ticket and a code */
-  enrollment?: Enrollment;
-  /** after a renewal that failed temporarily, the grant for the next attempt, if it has changed */
-  grant?: string;
-  /** a code for the detail, if the desktop app cannot reach the cluster or a sign-in at an OAuth 2 provider fails */
-  diagnosis?: Cause;
+/** ApplyRequest is a plan that is to be carried out. */
+export interface ApplyRequest {
+  documents: Document[];
+  /** for each kind in the documents, delete definitions that no document contains */
+  prune?: boolean;
+  /** reject the request unless the ODB is at this revision, taken from the plan; 0 skips the check */
+  revision?: number;
+  /** reason recorded in the change log */
+  reason?: string;
+  /** code to activate in the same revision; if present, references are checked too, and a service's document may omit engine, package and hash */
+  packages?: Package[];
+  /** the packages come from a project folder: a file that differs from the active one only in its line endings or byte order mark counts as unchanged */
+  from_folder?: boolean;
+  /** apply even if a node cannot run the packages; that node is taken out of rotation */
+  force?: boolean;
+  /** with packages, the project's identity; applying it records the origins for later merges */
+  source?: ProjectSource;
+  /** with source, names of the documents that are not part of the project */
+  local?: string[];
 }
 
-/** FileProgress is a file that a channel is processing in batches. */
-export interface FileProgress {
-  node: string;
-  channel: string;
-  file: string;
-  /** when this node started or resumed the file */
-  started: string;
-  /** bytes in the file */
-  size: number;
-  /** bytes read so far, slightly ahead of the completed batches; 0 until a batch has succeeded on this node */
-  read: number;
-  /** completed batches */
-  batches: number;
-  /** records in the completed batches, including rejected ones */
-  records: number;
-  rejected: number;
+/** Plan says what would change. */
+export interface Plan {
+  /** the revision that the documents were compared with */
+  revision: number;
+  changes: Change[];
+  /** settings that are valid but ambiguous */
+  warnings?: string[];
+  /** the packages of the request */
+  packages?: PlannedPackage[];
+  /** those of the warnings that concern a field of a definition */
+  field_warnings?: FieldWarning[];
 }
 
 /** PlannedPackage is what applying a plan would do with a package. */
@@ -3583,138 +3363,266 @@ export interface ProjectPackage {
   services: string[];
 }
 
-/** Register is a named Modbus register with the conversion of its value. */
-export interface Register {
-  name: string;
-  /** TABLE:ADDRESS[:TYPE[:ORDER]], as in modbus.registers */
-  register: string;
-  /** 0 means 1 */
-  scale?: number;
-  offset?: number;
-  unit?: string;
-  deadband?: number;
-  /** raw numbers that mean "no value", separated by spaces */
-  missing?: string;
-}
-
-/** RegisterQuery selects registers to read once. */
-export interface RegisterQuery {
-  /** default: this node; a serial connection always uses its own */
-  node?: string;
-  /** 0 means that of the connection */
-  unit?: number;
-  /** at most 200 */
-  registers: Register[];
-}
-
-/** RegisterValues has one item per register of a [RegisterQuery], in the same order. */
-export interface RegisterValues {
-  node: string;
-  items: RegisterValue[];
-}
-
-/** RegisterValue is the content of a register, or the reason why it has no value. */
-export interface RegisterValue {
-  name: string;
-  /** as the device sent them */
-  words?: number[];
-  /** decoded, before scale and offset */
-  raw: unknown;
-  /** as a channel would deliver it */
-  value: unknown;
-  /** Value in each byte order, for a number of 32 or 64 bits */
-  orders?: Record<string, unknown>;
-  /** the register contains a no-value marker, which Error names */
-  no_value?: boolean;
-  error?: string;
-}
-
-/** RegisterImport is a vendor's register list. */
-export interface RegisterImport {
-  /** CSV or xlsx, at most 2 MiB */
-  file: string;
-  /** by the name of a [RegisterOption] */
-  options?: Record<string, string>;
-}
-
-/** RegisterList is a parsed register list. It has no rows while an option lacks its value. */
-export interface RegisterList {
-  options: RegisterOption[];
-  /** columns that are not used */
-  ignored?: string[];
-  rows: RegisterRow[];
-}
-
-/** RegisterOption is a decision about how to read a register list. */
-export interface RegisterOption {
-  name: string;
-  /** empty if the user must choose */
-  value: string;
-  choices: string[];
-  /** a cell that the option applies to */
-  example?: string;
-}
-
-/** RegisterRow is a row of a register list, with either a register or an error. */
-export interface RegisterRow {
-  /** from 1 */
-  row: number;
-  /** as written in the file */
-  address: string;
-  register?: Register;
-  error?: string;
-}
-
-/** ReplaceKeys asks for new keys in the place of all that the nodes share. */
-export interface ReplaceKeys {
-  /** names or IDs of nodes to evict first: those that are compromised or cannot take part */
-  without?: string[];
-  /** keep access tokens valid; otherwise all are revoked except the caller's */
-  keep_tokens?: boolean;
-}
-
-/** KeyReplacement is how far the last replacement of the cluster's keys has come. The cluster drives it: it goes on when the node that was asked dies. */
-export interface KeyReplacement {
+/** ProjectSource identifies a project and its definitions across promotions. */
+export interface ProjectSource {
+  /** ID of the exporting cluster, or any stable text; without it, no deletion is proposed */
   id?: string;
-  /** none, running or done */
-  state: string;
-  /** trust, gossip, secrets, show or drop */
-  step?: string;
-  /** when the step started */
-  since?: string;
-  /** account that started the replacement */
-  by?: string;
-  begun?: string;
-  ended?: string;
-  /** node that coordinates the replacement */
-  driver?: string;
-  /** nodes that were evicted */
-  without?: string[];
-  /** nodes that have not confirmed the step, at most 10 */
-  waiting?: WaitingNode[];
-  /** hexadecimal SHA-256 of the new CA certificate */
-  authority?: string;
-  /** SHA-256 of the CA certificate being replaced */
-  before?: string;
-  /** ID of the new secret encryption key */
-  key?: string;
-  /** number of specs whose secrets were re-encrypted, including those in the history */
-  resealed?: number;
-  /** number of access tokens revoked */
-  tokens?: number;
-  /** new CA certificate in PEM format, for clients */
-  ca_cert?: string;
-  /** definitions with credentials that the old keys could decrypt; these credentials must be changed separately */
-  secrets?: string[];
-  /** database server whose password every node knows; absent if there is none */
-  odb?: string;
+  /** for display */
+  name?: string;
+  /** revision of the exporting cluster */
+  revision?: number;
+  /** the project is a part of the source, so a missing definition is not a deletion */
+  partial?: boolean;
+  /** revision of the source that last deleted a definition */
+  last_deletion?: number;
+  /** by KIND/NAME or package/NAME; a definition without an entry is matched by name */
+  definitions?: Record<string, SourceDefinition>;
 }
 
-/** WaitingNode is a node that a replacement of keys waits for. */
-export interface WaitingNode {
+/** SourceDefinition is the identity of a definition or package in its source. */
+export interface SourceDefinition {
+  id?: string;
+  /** revision of the source that last changed it */
+  revision?: number;
+  /** exported only because a selected definition needs it */
+  dependency?: boolean;
+  /** the project folder has changes of it that no export wrote */
+  edited?: boolean;
+  /** newest first; they identify a rename on a cluster that has not recorded the ID */
+  former_names?: string[];
+}
+
+/** VerifyRequest asks whether the calls that a revision affects succeed. */
+export interface VerifyRequest {
+  /** the default is the latest promotion */
+  revision?: number;
+  /** from the first response; without it, counting starts now */
+  checkpoint?: string;
+  /** this is the last reading, so the cluster records what has passed; it always records failures */
+  final?: boolean;
+}
+
+/** AcceptRequest stops failed and unverified revisions from affecting later verifications. */
+export interface AcceptRequest {
+  /** accept this and all earlier revisions; the default is the newest */
+  revision?: number;
+}
+
+/** CallVerification compares the calls since a checkpoint with those before the revision, on all nodes. */
+export interface CallVerification {
+  revision: number;
+  /** passed, failed or not_verified */
+  result: string;
+  /** failed: calls_failed, runs_failed, records_rejected or earlier_failure; not verified: nothing_to_count, no_calls, runs_unfinished, silent, earlier_unverified or incomplete */
+  reason?: string;
+  /** why it has not passed */
+  detail?: string;
+  /** opaque; valid on every node */
+  checkpoint?: string;
+  items: VerifiedCalls[];
+  /** workflow runs and integration records are counted too; absent in earlier releases */
+  counts_work?: boolean;
+}
+
+/** VerifiedCalls is the result for one service, channel, workflow or integration. */
+export interface VerifiedCalls {
+  /** service or channel, which count calls; workflow, which counts runs; or integration, which counts records */
+  kind: string;
   name: string;
-  /** why the node has not confirmed */
-  error: string;
+  /** passed, failed or not_verified */
+  result: string;
+  /** calls_failed, runs_failed, records_rejected, earlier_failure, no_calls, runs_unfinished, silent or earlier_unverified */
+  reason?: string;
+  /** the revision that affects it, which may precede the requested one */
+  revision?: number;
+  /** before the first change that has not passed: the calls of 15 whole minutes, or the latest runs and their records */
+  before: CallOutcomes;
+  after: CallOutcomes;
+}
+
+/** CallOutcomes counts completed calls, workflow runs or records. */
+export interface CallOutcomes {
+  succeeded: number;
+  /** status 500 or higher; parked runs */
+  failed: number;
+  /** status 400 to 499; failed runs; rejected records */
+  rejected: number;
+}
+
+/** DriftReport is a cluster's drift and the promotions that it no longer has. */
+export interface DriftReport extends Drift {
+  /** revisions of the promotions that a revert or rollback has undone */
+  reverted?: number[];
+}
+
+/** DiscardRequest returns one definition or package to its promoted state. */
+export interface DiscardRequest {
+  /** as in the items of the drift */
+  target_id: string;
+  answers?: MergeAnswers;
+  /** return the plan without applying it */
+  dry_run?: boolean;
+  /** reject the request unless the plan still has this digest */
+  digest?: string;
+  /** reason recorded in the change log */
+  reason?: string;
+}
+
+/** MergeAnswers decides on the items of a merge. An entry is an item's ID, or a prefix that names a definition or an object in it. The most specific entry applies. */
+export interface MergeAnswers {
+  /** use the source's value; all settles conflicts only; a site field must be named */
+  take?: string[];
+  /** use the cluster's value until the source changes it again; all settles conflicts only */
+  keep?: string[];
+  /** leave unchanged now, and offer it again in the next merge */
+  skip?: string[];
+  /** values for this cluster by KIND/NAME/FIELD, such as the address and secret of a new connection; null is the default */
+  values?: Record<string, unknown>;
+}
+
+/** MergeRequest promotes a project with a three-way merge. */
+export interface MergeRequest {
+  source?: ProjectSource;
+  documents?: Document[];
+  packages?: Package[];
+  /** a file that differs from the active one only in its line endings or byte order mark counts as unchanged */
+  from_folder?: boolean;
+  /** names of the documents that are not part of the project; they are applied as written */
+  local?: string[];
+  /** merge only these, as KIND/NAME or package/NAME */
+  select?: string[];
+  answers?: MergeAnswers;
+  /** delete what this source created and has since deleted */
+  prune?: boolean;
+  /** ignore earlier promotions and do not record this one, as for copying a hotfix back */
+  untracked?: boolean;
+  /** reject the request unless the plan still has this digest; repeating the source's latest applied request returns its revision */
+  digest?: string;
+  /** reject the request unless the ODB is at this revision */
+  revision?: number;
+  /** reason recorded in the change log */
+  reason?: string;
+  /** apply even if a node cannot run the packages; that node is taken out of rotation */
+  force?: boolean;
+}
+
+/** RevertRequest undoes one revision. In the result, the source is the state before that revision. */
+export interface RevertRequest {
+  /** the revision to undo */
+  revision: number;
+  answers?: MergeAnswers;
+  /** return the plan without applying it */
+  dry_run?: boolean;
+  /** reject the request unless the plan still has this digest */
+  digest?: string;
+  /** reason recorded in the change log */
+  reason?: string;
+}
+
+/** MergeItem is one difference between the source and the cluster. */
+export interface MergeItem {
+  /** for answers: KIND/NAME, KIND/NAME/FIELD, KIND/NAME/name for a rename, package/NAME, or source */
+  id: string;
+  kind: string;
+  /** name in the source; for a deletion, on the cluster */
+  name: string;
+  /** with dots, such as tls.ca */
+  field?: string;
+  /** what copying does */
+  op: Op;
+  /** copy, retain or conflict, after the answers */
+  action: string;
+  /** source_changed, target_changed, both_changed, no_origin, site, cluster_setting, protected, dependency, not_pruned, shared, no_code, duplicate, subscription, older_source or value */
+  cause: string;
+  /** take, keep or skip, if an answer applies */
+  answer?: string;
+  /** absent for the default; secrets are masked, and long values abbreviated */
+  source?: unknown;
+  target?: unknown;
+  /** the source has changed this field since the last promotion */
+  source_changed?: boolean;
+  /** for protected and duplicate, the other definition; for older_source, the outdated one */
+  related?: string;
+  /** ID of the definition on the cluster; KIND/NAME for services and packages */
+  target_id?: string;
+  /** the local change, if it is in the recent history */
+  changed?: Attribution;
+}
+
+/** Attribution says who made a change, when and why. */
+export interface Attribution {
+  revision: number;
+  at: string;
+  actor: string;
+  reason?: string;
+}
+
+/** MergeNotice is a risk or an error of a plan. */
+export interface MergeNotice {
+  /** risks: backlog, subscription, site_copied, site_retained, secret_restored, security_removed, stops_running, reads_from_start, possible_duplicate; errors: invalid, duplicate_id, name_in_use, unknown_item, key_mismatch, secret_missing, undefined_variable */
+  code: string;
+  /** KIND/NAME or KIND/NAME/FIELD */
+  item?: string;
+  message: string;
+}
+
+/** Merge is the plan or the result of a merge or revert. A plan with conflicts or errors cannot be applied. */
+export interface Merge {
+  /** the new revision, or the current one if nothing changed */
+  revision: number;
+  applied: boolean;
+  /** identifies what is copied, the conflicts and the kinds of risks; equal on clusters with the same plan */
+  digest: string;
+  items: MergeItem[];
+  /** number of items that need an answer */
+  conflicts: number;
+  errors?: MergeNotice[];
+  risks?: MergeNotice[];
+  /** the resulting changes of definitions */
+  changes: Change[];
+  /** packages that differ; changed is false unless the source's version is copied */
+  packages?: PlannedPackage[];
+  warnings?: string[];
+  /** whether the responding node has activated the applied revision */
+  running?: boolean;
+  /** changed definitions that the node cannot activate */
+  problems?: OdbProblem[];
+  /** variables that the copied definitions or code use and the cluster lacks */
+  missing_variables?: string[];
+}
+
+/** Drift is what has changed on a cluster since it was promoted to. */
+export interface Drift {
+  revision: number;
+  /** the latest promotion from each source, newest first */
+  promotions: Promotion[];
+  items: DriftItem[];
+}
+
+/** Promotion is the release of one source that a cluster has. */
+export interface Promotion {
+  source: string;
+  source_name?: string;
+  source_revision?: number;
+  applied: Attribution;
+}
+
+/** DriftItem is one local change of something that was promoted. */
+export interface DriftItem {
+  source: string;
+  /** a kind of definition, or package */
+  kind: string;
+  name: string;
+  field?: string;
+  /** update, rename or delete */
+  op: Op;
+  /** absent for the default; long values are abbreviated */
+  promoted?: unknown;
+  current?: unknown;
+  /** ID of the definition; KIND/NAME for services and packages */
+  target_id: string;
+  /** absent if the change is not in the recent history */
+  changed?: Attribution;
 }
 
 /** RollingRestart is the last restart of several nodes, one after the other. The cluster drives it: it goes on when the node that was asked restarts too, or dies. */
@@ -3802,190 +3710,275 @@ export interface RestartCheck {
   text?: string;
 }
 
-/** SampleRequest asks for a sample to be read as a channel would read it. */
-export interface SampleRequest {
-  /** spec of a channel, which need not exist; body must be csv, xlsx, json or xml */
-  channel: unknown;
-  /** file name of the sample */
-  name?: string;
-  /** at most 2 MiB */
-  sample: string;
-  /** undeployed code with the channel's service, which is called once; it can read dictionaries and variables, but cannot use connections, topics or shared state */
-  package?: Package;
+/** Change is one definition that a plan, an apply or a diff touches. */
+export interface Change {
+  op: Op;
+  kind: string;
+  name: string;
+  /** the new name, for a rename */
+  new_name?: string;
+  /** per-field differences; encrypted secrets are masked */
+  diff: FieldDiff[];
 }
 
-/** SampleResult is the result of a [SampleRequest]. */
-export interface SampleResult {
-  /** JSON text: the service's output, or without a package the input that a service would receive; absent after an error */
-  output?: string;
-  /** with file.batch, the records that cannot be read or do not match the service's input schema */
-  rejects: RejectedRecord[];
-  /** with file.batch, only the first 1,000 records were read */
-  more?: boolean;
-  /** why the whole sample cannot be read, or why the service failed */
-  error?: string;
+/** FieldWarning is a warning about a field of a definition. */
+export interface FieldWarning {
+  kind: string;
+  name: string;
+  /** JSON pointer to the field in the spec */
+  pointer: string;
+  /** the same text as in warnings */
+  message: string;
+  /** of the warning, if it has a code */
+  cause?: Cause;
 }
 
-/** RejectedRecord is a record of a sample that cannot be read or does not match the input schema. */
-export interface RejectedRecord {
+/** Applied says what changed. */
+export interface Applied {
+  /** the new revision, or the current one if nothing changed or in a dry run */
+  revision: number;
+  changes: Change[];
+  /** nothing was changed */
+  dry_run?: boolean;
+  /** whether the responding node has already applied the revision */
+  running: boolean;
+  /** changed definitions that the node cannot activate */
+  problems?: OdbProblem[];
+  /** settings that are valid but ambiguous; in a dry run, also anything that cannot be restored */
+  warnings?: string[];
+  /** the packages of the request */
+  packages?: DeployedPackage[];
+}
+
+/** Revision is one committed change set. */
+export interface Revision {
+  revision: number;
+  at: string;
+  /** account, or the node itself */
+  actor: string;
+  /** cli, api, desktop, browser, deploy folder, node start */
+  source?: string;
+  /** the actor's address; empty for requests from the node's own host */
+  addr?: string;
+  reason?: string;
+  changes: LoggedChange[];
+}
+
+/** LoggedChange is one change of a revision. */
+export interface LoggedChange {
+  op: Op;
+  kind: string;
+  /** name after the change, or before it for a delete */
+  name: string;
+  /** the previous name, for a rename */
+  old_name?: string;
+  version: number;
+  /** included with ?diff=true */
+  diff?: FieldDiff[];
+}
+
+/** Diff is what differs between two revisions. */
+export interface Diff {
+  from: number;
+  to: number;
+  changes: Change[];
+}
+
+/** State is the configuration as of a revision. */
+export interface State {
+  revision: number;
+  definitions: Definition[];
+}
+
+/** RollbackRequest asks for the state of an earlier revision again. */
+export interface RollbackRequest {
+  /** the revision to restore */
+  revision: number;
+  /** report the changes, including deletions, without applying them */
+  dry_run?: boolean;
+  /** reason recorded in the change log */
+  reason?: string;
+}
+
+/** CheckRequest is code to be looked at without deploying it. */
+export interface CheckRequest {
+  packages: Package[];
+}
+
+/** CheckedPackage is what the deployment of a package would do. */
+export interface CheckedPackage {
+  /** package name, which may come from signalbox.yaml */
+  package: string;
+  /** the package can be deployed */
+  ok: boolean;
+  /** version that a deployment would create */
+  hash?: string;
+  /** currently active version */
+  current?: string;
+  services: CheckedService[];
+  /** changes to service definitions; empty if this code is already active */
+  changes: ServiceChange[];
+  /** why the package cannot be deployed */
+  messages: BuildMessage[];
+  warnings: BuildMessage[];
+}
+
+/** CheckedService is a service of a package as its code declares it. */
+export interface CheckedService {
+  name: string;
+  doc?: string;
+  /** JSON Schema; absent if any JSON is accepted */
+  input?: unknown;
+  /** JSON Schema; absent if the output is unspecified */
+  output?: unknown;
+  /** absent if the node's default applies */
+  timeout_ms?: number;
   file: string;
   line: number;
-  /** the first invalid field */
-  field?: string;
-  error: string;
-  /** as written; truncated if it is very long */
-  record?: string;
+  column: number;
+  calls: ServiceCall[];
 }
 
-/** SQLTable identifies a table. */
-export interface SQLTable {
-  /** only in PostgreSQL */
-  schema?: string;
-  name: string;
+/** ServiceChange is what a deployment does to a service. */
+export interface ServiceChange {
+  /** create, update or delete */
+  op: string;
+  service: string;
 }
 
-/** SQLTables lists the tables of a database. */
-export interface SQLTables {
-  items: SQLTable[];
-  /** the database has more tables than the 2,000 that are listed */
-  more?: boolean;
-}
-
-/** SQLColumn is a column that a statement can write. */
-export interface SQLColumn {
-  name: string;
-  /** as the database declares it, such as numeric(12,2) */
-  type: string;
-  not_null: boolean;
-  /** the database supplies a value if an insert omits the column */
-  default: boolean;
-}
-
-/** SQLColumns describes a table. */
-export interface SQLColumns {
-  /** without generated columns */
-  columns: SQLColumn[];
-  /** the columns of each unique key that an upsert can use; the primary key is first */
-  keys: string[][];
-}
-
-/** SecondFactor is the status of an account's second factor. */
-export interface SecondFactor {
-  /** the account signs in with a local password, so it can have a second factor */
-  available: boolean;
-  /** signing in with the password also requires a code */
-  enrolled: boolean;
-  /** an administrator requires a second factor; without one, the account must enroll at its next sign-in */
-  required: boolean;
-  /** number of unused recovery codes */
-  recovery_codes: number;
-}
-
-/** EnableSecondFactor completes an enrollment of the caller's account. */
-export interface EnableSecondFactor {
-  password: string;
-  /** ticket of the enrollment */
-  ticket: string;
-  /** code of the new key */
-  code: string;
-  /** code or recovery code of the second factor that is replaced, if any */
-  current_code?: string;
-}
-
-/** DisableSecondFactor removes the second factor of the caller's account. */
-export interface DisableSecondFactor {
-  password: string;
-  /** code or recovery code */
-  code: string;
-}
-
-/** RequireSecondFactor sets whether an account must have a second factor. */
-export interface RequireSecondFactor {
-  required: boolean;
-}
-
-/** Secrets tells where the secrets of the configuration lie; none of them is shown. */
-export interface Secrets {
-  /** encryption keys, oldest first; the last key in the ring is the primary */
-  keys: SealKey[];
-  secrets: SecretPlace[];
-  /** a key rotation was started and has not completed */
-  rotating: boolean;
-}
-
-/** SealKey is a key that seals, by its id. */
-export interface SealKey {
-  id: string;
-  /** new secrets are encrypted with this key */
-  primary: boolean;
-  /** the key is not in this node's key ring, so its secrets cannot be decrypted */
-  missing?: boolean;
-  /** number of secrets in the configuration encrypted with this key */
-  secrets: number;
-}
-
-/** SecretPlace is where one secret of a definition lies. */
-export interface SecretPlace {
+/** ServiceCall is a place in the code of a service where it calls something. */
+export interface ServiceCall {
+  /** service, or the type of the outgoing connection: http, sql */
   kind: string;
+  /** empty if the name is computed at run time */
   name: string;
-  pointer: string;
-  /** sealed, env, file or cred */
-  scheme: string;
-  /** the reference, unless the scheme is sealed */
-  ref?: string;
-  /** ID of the key that encrypted the secret */
-  key?: string;
+  file: string;
+  line: number;
+  column: number;
 }
 
-/** RotateKeys begins a rotation, goes on with one that was begun, or with Key goes on with that one and no other. */
-export interface RotateKeys {
-  /** key from the previous response; omit to start a rotation or resume an incomplete one */
-  key?: string;
+/** Calls says what a service calls and what calls it. */
+export interface Calls {
+  /** false if the code cannot be analysed because the service is compiled into the node or is not running */
+  known: boolean;
+  /** services and connections that the code references, including in the package files it uses */
+  calls: ServiceCall[];
+  /** services whose code references this service */
+  callers: Caller[];
+  /** definitions that reference this service, such as channels */
+  used: Reference[];
 }
 
-/** Rotation is how far a rotation is. Ask again with its key until it is finished. */
-export interface Rotation {
-  /** ID of the new primary key */
-  key: string;
-  /** number of definitions with encrypted secrets */
-  total: number;
-  /** number of those definitions encrypted with the new key */
-  done: number;
-  /** definitions that could not be re-encrypted and are unchanged */
-  failed: UnsealProblem[];
-  /** number of stored values of messages, dead letters, cursors and workflow runs re-encrypted so far */
-  messages?: number;
-  finished: boolean;
-  /** the last revision that the rotation created or observed */
+/** Caller is a place where another service calls one. */
+export interface Caller {
+  service: string;
+  file: string;
+  line: number;
+  column: number;
+}
+
+/** TestRequest is a package whose tests are to run. */
+export interface TestRequest {
+  package: Package;
+  /** run only tests whose "file: name" contains this text */
+  filter?: string;
+  /** timeout per test; default 5000, at most 30000 */
+  timeout_ms?: number;
+}
+
+/** TestReport is the outcome of a package's tests. */
+export interface TestReport {
+  package: string;
+  /** the package compiles and no test failed */
+  ok: boolean;
+  passed: number;
+  failed: number;
+  skipped: number;
+  duration_ms: number;
+  tests: TestResult[];
+  /** why the package does not compile */
+  messages: BuildMessage[];
+  /** why tests or parts of their output are missing */
+  cut?: string;
+}
+
+/** TestResult is the outcome of one test. */
+export interface TestResult {
+  file: string;
+  /** test name including its groups, such as prices > rounds */
+  name: string;
+  /** line on which the test starts */
+  line?: number;
+  ok: boolean;
+  skipped?: boolean;
+  duration_ms: number;
+  error?: TestError;
+  log?: string[];
+}
+
+/** TestError says why a test failed, and where. */
+export interface TestError {
+  message: string;
+  file?: string;
+  line?: number;
+  column?: number;
+  stack?: string;
+}
+
+/** DeployRequest is code to be deployed: all packages in one revision, or none. */
+export interface DeployRequest {
+  packages: Package[];
+  /** reason recorded in the change log */
+  reason?: string;
+  /** deploy even if a node cannot run the code; that node is taken out of rotation */
+  force?: boolean;
+  /** base version of each package, or empty if the package must be new; if another version is active, the response is 409 and current is a DeployedVersion */
+  base?: Record<string, string>;
+}
+
+/** DeployedVersion is what is in force of a package, in a conflict. */
+export interface DeployedVersion {
+  package: string;
+  /** empty if no version of the package is active */
+  hash: string;
+  /** one of the package's services */
+  service?: string;
+  /** the revision that activated this version */
+  revision?: number;
+  at: string;
+  by?: string;
+}
+
+/** Deployed says what a deployment did, and which nodes run it. */
+export interface Deployed {
+  /** package name, or several separated by commas */
+  package: string;
   revision: number;
+  /** services of all packages */
+  services: string[];
+  packages: DeployedPackage[];
+  nodes: DeployedNode[];
 }
 
-/** UnsealProblem says why a definition's secrets could not be sealed anew. */
-export interface UnsealProblem {
-  kind: string;
+/** DeployedPackage is one package after a deployment. */
+export interface DeployedPackage {
+  package: string;
+  hash: string;
+  services: string[];
+  /** false if identical code was already deployed */
+  changed: boolean;
+  /** code that may not behave as it appears to */
+  warnings?: BuildMessage[];
+}
+
+/** DeployedNode says whether a node runs the new code. */
+export interface DeployedNode {
   name: string;
-  reason: string;
-}
-
-/** ForgetKeys takes all keys but the primary out of the key ring. */
-export interface ForgetKeys {
-  /** report what would become unreadable without deleting keys */
-  dry_run?: boolean;
-}
-
-/** ForgottenKeys are the keys that were taken away, or would be. */
-export interface ForgottenKeys {
-  keys: ForgottenKey[];
-  done: boolean;
-}
-
-/** ForgottenKey says which states of the configuration need a key: after a roll-back to one of them its secrets have to be given again. */
-export interface ForgottenKey {
-  id: string;
-  /** first revision with a secret that only this key can decrypt; absent if none */
-  first?: number;
-  /** last revision with such a secret */
-  last?: number;
+  ok: boolean;
+  error?: string;
+  file?: string;
+  line?: number;
+  column?: number;
 }
 
 /** Service is a service as the node runs it. */
@@ -4027,12 +4020,6 @@ export interface Version {
   current: boolean;
 }
 
-/** File is the content of a file: as text, or as base64 when it is not UTF-8. */
-export interface File {
-  text?: string;
-  base64?: string;
-}
-
 /** Source is the code of one version of a package. */
 export interface Source {
   package: string;
@@ -4053,91 +4040,73 @@ export interface RollbackService {
   reason?: string;
 }
 
-/** SetupHost describes a host that is waiting for setup. */
-export interface SetupHost {
-  /** default name of the node */
+/** IdentityProvider is an enabled definition of the kind identity, as the sign-in page shows it. */
+export interface IdentityProvider {
   name: string;
-  version: string;
-  /** operating system and architecture, such as linux/amd64 */
-  platform: string;
-  /** every key of node.toml with the value that applies unless the setup changes it; credentials are hidden */
-  settings: Record<string, string>;
-  /** keys that a flag or environment variable on the host sets; the setup cannot change them */
-  fixed: string[];
-  /** path of a supported Python interpreter on the host */
-  python?: string;
-  /** command that grants the service the capabilities for a floating address or a port below 1024; absent unless the host runs the packaged service */
-  root_command?: string;
-  /** size of the backup uploaded so far */
-  backup_bytes: number;
-  /** present while a setup is running */
-  progress?: SetupProgress;
+  /** oidc or ldap */
+  type: string;
+  label: string;
 }
 
-/** SetupProgress is the state of a running setup. */
-export interface SetupProgress {
-  action: SetupAction;
-  /** for a restore, how much of it is complete */
-  percent: number;
-  /** for a join that awaits approval, the code that the administrator must see */
-  approval_code?: string;
+/** FinishOIDC completes a sign-in with OpenID Connect. */
+export interface FinishOIDC {
+  flow: string;
+  /** the query string of the provider's redirect; empty for the device flow */
+  response?: string;
+  /** return a bearer token instead of a cookie, for non-browser clients */
+  token?: boolean;
+  /** with token, a random secret of 32 to 200 bytes; the token is renewable if the response has a grant */
+  renewal?: string;
 }
 
-/** Setup turns a waiting host into a node. */
-export interface Setup {
-  action: SetupAction;
-  /** values to write to node.toml, by key */
-  settings?: Record<string, string>;
-  /** for init, the password of the account admin; without one, the result contains a token */
-  password?: string;
-  /** for join, the join token */
-  token?: string;
-  /** for join, replace the failed node that the setting name identifies */
-  replace?: boolean;
-  /** for restore, the passphrase of the uploaded backup */
-  passphrase?: string;
-  /** for restore, contact no other system until an administrator resumes the cluster */
-  paused?: boolean;
-  /** with paused, start the tunnels anyway */
-  start_tunnels?: boolean;
-  /** for restore, the original cluster is gone, so this one takes over its OAuth 2 refresh tokens; otherwise it is a test copy, which needs its own */
-  replace_cluster?: boolean;
-}
-
-/** SetupResult describes the node that a setup created. The node starts after the response. */
-export interface SetupResult {
-  node: string;
-  cluster: string;
-  /** control addresses of the node */
-  urls: string[];
-  /** sha256: followed by the fingerprint of the cluster's CA certificate */
-  ca: string;
-  /** the cluster's CA certificate in PEM */
-  ca_certificate: string;
-  /** for init, the name of the first administrator */
+/** TestSignIn is one step of a test sign-in. LDAP has one step, with Account and Password. OpenID Connect starts with RedirectURI or Device, and finishes with Flow. */
+export interface TestSignIn {
+  /** for LDAP, the user name */
   account?: string;
-  /** for init without a password, the first administrator's bearer token */
-  token?: string;
-  /** command to run as root on the host, because the settings require capabilities */
-  root_command?: string;
-  /** the node cannot open its ports until root_command has been run */
-  blocked?: boolean;
-  /** for restore, what the restored node lacks */
-  warnings?: string[];
+  password?: string;
+  /** starts the code flow of OpenID Connect */
+  redirect_uri?: string;
+  /** starts the device flow of OpenID Connect */
+  device?: boolean;
+  /** finishes the flow that an earlier step returned */
+  flow?: string;
+  /** with flow, the query string of the provider's redirect */
+  response?: string;
 }
 
-/** InspectHost asks a node to describe a host that is waiting for setup. */
-export interface InspectHost {
-  /** the host's setup link, including its code */
-  link: string;
+/** SignInReport is the result of a test sign-in. After a failure, it has what the provider had sent until then. */
+export interface SignInReport {
+  /** the started flow; the result follows in the next step */
+  pending?: OIDCFlow;
+  /** whether the user would get access */
+  ok: boolean;
+  /** why not, including the provider's own error */
+  error?: string;
+  /** the account that the user has or would get */
+  account?: string;
+  role?: Role;
+  /** whether the provider issued what the desktop app needs to renew a sign-in */
+  renewable: boolean;
+  groups?: IdentityGroup[];
+  claims?: IdentityClaim[];
 }
 
-/** ForwardSetup asks a node to send a setup request to a waiting host. */
-export interface ForwardSetup {
-  /** the host's setup link, including its code */
-  link: string;
-  /** the action must be join */
-  setup: Setup;
+/** EnableSecondFactor completes an enrollment of the caller's account. */
+export interface EnableSecondFactor {
+  password: string;
+  /** ticket of the enrollment */
+  ticket: string;
+  /** code of the new key */
+  code: string;
+  /** code or recovery code of the second factor that is replaced, if any */
+  current_code?: string;
+}
+
+/** DisableSecondFactor removes the second factor of the caller's account. */
+export interface DisableSecondFactor {
+  password: string;
+  /** code or recovery code */
+  code: string;
 }
 
 /** Claim makes the first administrator of a cluster in which no account has a password yet. */
@@ -4171,18 +4140,254 @@ export interface ClaimCode {
   expires: string;
 }
 
-/** RetentionChange is a retention as a request sets it: older programs do not know of runs. */
-export interface RetentionChange {
-  /** days to retain change log revisions */
-  history_days: number;
-  /** maximum number of revisions to retain; the oldest are removed first */
-  history_revisions: number;
-  /** days to retain audit log entries */
-  audit_days: number;
-  /** number of recent versions to retain per package, even if unused */
-  package_versions: number;
-  /** days to retain finished runs of jobs and workflows; omit to leave unchanged */
-  run_days?: number;
+/** SignIn is an account's name and password, or a bearer token. */
+export interface SignIn {
+  account?: string;
+  password?: string;
+  /** code or recovery code, if the account has a second factor */
+  code?: string;
+  /** after enrollment_required, the ticket of the enrollment; code is then the first code of its key */
+  ticket?: string;
+  /** a bearer token instead of account and password; the session has the token's permissions and ends with it */
+  bearer?: string;
+  /** return a bearer token valid for 12 hours instead of a cookie, for non-browser clients */
+  token?: boolean;
+  /** with token, a random secret of 32 to 200 bytes that makes the token renewable; expires is then the end of the whole sign-in */
+  renewal?: string;
+  /** an identity provider of type ldap that checks the account and password; empty for a local account */
+  identity?: string;
+}
+
+/** RenewSignIn replaces the token and the secret of a renewable sign-in. */
+export interface RenewSignIn {
+  account: string;
+  /** the current secret; it works once */
+  renewal: string;
+  /** a new random secret of 32 to 200 bytes; store it before sending the request */
+  next: string;
+  /** for a user of an identity provider, the latest grant */
+  grant?: string;
+}
+
+/** ChangePassword gives the caller's own account another password. */
+export interface ChangePassword {
+  /** the current password */
+  current: string;
+  /** the new password, at least 10 characters */
+  password: string;
+  /** code or recovery code, if the account has a second factor */
+  code?: string;
+}
+
+/** Me is who the API takes the caller for. */
+export interface Me {
+  account: string;
+  role: Role;
+  /** token ID, not the secret */
+  token?: string;
+  /** when the token or session expires; absent if never */
+  expires?: string;
+  /** the bearer token, if requested at sign-in; it is not stored and cannot be shown again */
+  bearer?: string;
+  /** for a cookie session, the X-CSRF-Token value to send with every write */
+  csrf?: string;
+  /** the identity provider that the user signed in with; absent for a local account */
+  identity?: string;
+  /** for a renewable sign-in with an identity provider, an opaque secret to send with the next renewal; if a renewal returns none, send the previous one */
+  grant?: string;
+  /** for a renewable sign-in with an identity provider, when to renew; the token is valid for twice as long */
+  renew_after_seconds?: number;
+  /** set if the ODB was unavailable at sign-in: the only node that accepts the token, which lasts one hour and cannot be renewed */
+  outage_node?: string;
+}
+
+/** ImportDictionary makes the table of a dictionary that of a file. */
+export interface ImportDictionary {
+  /** base64-encoded file: CSV with system names in the header row, or a JSON array of objects */
+  table: string;
+  /** encoding of the file, such as windows-1250; defaults to the encoding that the file declares, then UTF-8 */
+  charset?: string;
+  /** CSV field delimiter: one character or tab; detected by default */
+  delimiter?: string;
+  /** CSV quote character, or none if quotes are ordinary text; detected by default */
+  quote?: string;
+  /** number of lines above the CSV header to ignore */
+  skip?: number;
+  /** keep the apostrophe that a CSV export puts before a code that looks like a formula */
+  raw?: boolean;
+  /** report the changes without applying them */
+  dry_run?: boolean;
+  /** reason recorded in the change log */
+  reason?: string;
+}
+
+/** ImportedDictionary says what an import changed, or would change. */
+export interface ImportedDictionary {
+  dictionary: string;
+  /** the ODB's revision, even if nothing changed */
+  revision: number;
+  /** number of rows, excluding the header */
+  lines: number;
+  /** number of rows added */
+  added: number;
+  /** number of rows removed */
+  removed: number;
+  /** codes that map to several other codes */
+  notes: string[];
+  dry_run?: boolean;
+}
+
+/** Translated is the code of another system. */
+export interface Translated {
+  code: string;
+}
+
+/** KeyValue is an entry of the key/value store. */
+export interface KeyValue {
+  key: string;
+  /** value, list or hash */
+  type: string;
+  /** any JSON; omitted in entry lists */
+  value?: unknown;
+  /** number of bytes in a value, items in a list or fields in a hash */
+  size: number;
+  /** value contains only part of the list or hash */
+  partial?: boolean;
+  /** absent if it never expires */
+  expires?: string;
+}
+
+/** KeyValues are entries by their keys. */
+export interface KeyValues {
+  items: KeyValue[];
+  /** value of after for the next page; absent on the last page */
+  next?: string;
+}
+
+/** SetKeyValue stores a value. */
+export interface SetKeyValue {
+  /** any JSON */
+  value: unknown;
+  /** a duration such as 10m; omit for no expiry */
+  expires_in?: string;
+  /** store only if the key does not exist */
+  absent?: boolean;
+  /** store only if the current value equals this one, as it was read */
+  was?: unknown;
+}
+
+/** Health says whether a node can serve. */
+export interface Health {
+  ready: boolean;
+}
+
+/** Status is the cluster at a glance. */
+export interface Status {
+  /** the source ID of the projects that this cluster exports */
+  cluster_id?: string;
+  cluster: string;
+  revision: number;
+  nodes: NodeCounts;
+  /** all nodes that are up are at the current revision */
+  level: boolean;
+  leader?: string;
+  term?: number;
+  /** when the leader last checked for due jobs */
+  last_tick?: string;
+  odb: Part;
+  /** absent if the ODB is a file or a database server */
+  odb_group?: ODBGroup;
+  redis?: Part;
+  /** number of inactive definitions, counted per node */
+  problems: number;
+  version: string;
+  /** absent unless the cluster is paused */
+  pause?: ClusterPause;
+  /** everything that needs attention; absent in earlier releases */
+  health?: ClusterHealth;
+  /** channel traffic on all nodes in the last minute */
+  requests?: Requests;
+  /** absent if nothing has ever changed or the ODB is unavailable */
+  last_change?: LastChange;
+  /** absent if the cluster has never been backed up or the ODB is unavailable */
+  last_backup?: LastBackup;
+  /** outgoing connections that are down on at least one responding node */
+  connections_down?: Connection[];
+  /** channels that should consume messages but are up on no responding node */
+  channels_idle?: ChannelStatus[];
+  /** absent if the responding node has no floating address configured */
+  floating?: Floating;
+  /** files that channels are processing in batches, on all responding nodes */
+  files?: FileProgress[];
+  /** conditions that need an administrator although all definitions are active, such as code missing from the ODB or accounts lost with an ODB */
+  warnings?: string[];
+}
+
+/** Requests is what the channels of the whole cluster did. */
+export interface Requests {
+  recent: Recent;
+  coverage: Coverage;
+}
+
+/** LastChange tells of the newest revision. */
+export interface LastChange {
+  revision: number;
+  at: string;
+  by: string;
+  reason?: string;
+}
+
+/** NodeCounts counts nodes by state. */
+export interface NodeCounts {
+  up: number;
+  down: number;
+  unknown: number;
+}
+
+/** Part is something that the cluster depends on. */
+export interface Part {
+  kind: string;
+  /** up, down or unknown; the ODB can also be behind (older than what the node has served) or read-only (rejects changes; see error) */
+  state: string;
+  since: string;
+  /** file or host, without credentials */
+  where?: string;
+  error?: string;
+  /** a code for the error, if it is of a known type */
+  cause?: Cause;
+}
+
+/** NodeProblem is a definition that one node could not put into force. */
+export interface NodeProblem extends OdbProblem {
+  node: string;
+}
+
+/** Stats are the live figures of one node, or of all of them together. */
+export interface Stats {
+  services: Figures[];
+  channels: Figures[];
+  coverage: Coverage;
+}
+
+/** Event says that something changed; look at the object itself for the truth. */
+export interface Event {
+  at: string;
+  /** revision, deploy, promotion, problems or node */
+  type: string;
+  revision?: number;
+  actor?: string;
+  /** the node that the event concerns */
+  node?: string;
+  text?: string;
+}
+
+/** Events is what happened after a cursor. */
+export interface Events {
+  events: Event[];
+  /** value of ?after= for the next request */
+  cursor: string;
+  /** the cursor has expired or predates a restart of the node: reload everything */
+  reset?: boolean;
 }
 
 /** SupportPart is a part of the support bundle. */
@@ -4215,6 +4420,274 @@ export interface NodeSetting {
   location?: string;
   /** description of the setting */
   help: string;
+}
+
+/** FiguresRange is what was counted in a length of time, on all nodes together. */
+export interface FiguresRange {
+  scope: string;
+  /** the requested start, or the start of the retained data if later; see warning */
+  from: string;
+  to: string;
+  items: RangeFigures[];
+  /** totals across all names */
+  all: RangeFigures;
+  /** time series across all items, in chronological order */
+  points?: FiguresPoint[];
+  /** which data is missing, and why */
+  warning?: string;
+}
+
+/** RangeFigures are the figures of one name. */
+export interface RangeFigures {
+  name: string;
+  count: number;
+  /** errors in the cluster or a remote system: status 500 or higher */
+  failed: number;
+  /** client errors: status 400 to 499 */
+  refused: number;
+  /** current value, if the period extends to the present */
+  in_flight: number;
+  per_second: number;
+  min_ms: number;
+  mean_ms: number;
+  p50_ms: number;
+  p90_ms: number;
+  p95_ms: number;
+  p99_ms: number;
+  p999_ms: number;
+  max_ms: number;
+  /** count multiplied by mean */
+  total_ms: number;
+  bytes_in: number;
+  bytes_out: number;
+  /** metrics for the comparison period */
+  before?: RangeFigures;
+}
+
+/** FiguresPoint is one part of a range. */
+export interface FiguresPoint {
+  /** start of the interval */
+  at: string;
+  count: number;
+  failed: number;
+  refused: number;
+  mean_ms: number;
+  p50_ms: number;
+  p99_ms: number;
+}
+
+/** Recent is what happened in about the last minute. Of several nodes the times are of all their calls together. */
+export interface Recent {
+  /** length of the period covered */
+  seconds: number;
+  count: number;
+  /** for channels, responses with status 500 or higher; for services, all errors including rejected calls */
+  errors: number;
+  /** client errors: status 400 to 499 */
+  refused: number;
+  /** errors in the cluster or a remote system: status 500 or higher */
+  failed: number;
+  per_second: number;
+  errors_per_second: number;
+  mean_ms: number;
+  p50_ms: number;
+  p95_ms: number;
+  p99_ms: number;
+}
+
+/** Figures are live counts and times of one service or channel, since from. */
+export interface Figures {
+  service?: string;
+  channel?: string;
+  count: number;
+  /** for a channel, responses with status 500 or higher; for a service, all errors including rejected calls */
+  errors: number;
+  /** client errors: status 400 to 499 */
+  refused: number;
+  /** errors in the cluster or a remote system: status 500 or higher */
+  failed: number;
+  in_flight: number;
+  mean_ms: number;
+  p50_ms: number;
+  p95_ms: number;
+  p99_ms: number;
+  max_ms: number;
+  /** start of the period; the earliest if several nodes are combined */
+  from: string;
+  to: string;
+  /** the same metrics for the last minute only */
+  recent: Recent;
+}
+
+/** TodoList is what waits for a person in one cluster. */
+export interface TodoList {
+  /** at most 200: a paused cluster first, then stopped queues, then those with a deadline, then the oldest */
+  items: TodoItem[];
+  /** number of further items */
+  omitted?: number;
+  /** what could not be read; unless it is absent, an empty list does not mean that nothing waits */
+  incomplete?: TodoGap[];
+}
+
+/** TodoGap says why items may be missing. */
+export interface TodoGap {
+  /** workflows, outcomes, jobs, messages, integrations, settings, pauses or join_requests */
+  source: string;
+  /** the nodes that did not respond */
+  nodes?: string[];
+  detail: string;
+}
+
+/** TodoItem is a number of equal things that need the same action. A viewer gets the fields up to Step, except Due. */
+export interface TodoItem {
+  /** the same in every list that has the item */
+  id: string;
+  /** approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, backlog, request_ids, removal, not_removed, unconfirmed_keys, affected_inputs, setting, paused or join_request; later releases add others */
+  kind: string;
+  /** name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node */
+  subject: string;
+  count: number;
+  /** when the oldest began to wait; absent if that is unknown */
+  since?: string;
+  /** the earliest time at which one expires without a decision */
+  due?: string;
+  /** approve, settle, retry, rerun, correct, edit, resend, discard, move, fix, confirm, review or resume; later releases add others */
+  action: string;
+  /** the minimum role for the action */
+  role: Role;
+  /** parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, backlog, source, job or backup; failed_messages: orphaned if their channel was deleted; failed_messages and outcome: queue_stopped if their target's queue waits for them */
+  reason?: string;
+  /** parked_run: the step; approval: the awaited signals */
+  step?: string;
+  /** the error or the reason, in English */
+  detail?: string;
+  /** paused: the code of detail */
+  cause?: Cause;
+  /** the service or workflow */
+  service?: string;
+  /** outcome: the connection whose remote system must be checked */
+  connection?: string;
+  /** the item asks about nothing that changed after this time; a bulk action should skip what did */
+  as_of?: string;
+  /** failed_runs: some failed before a restore, so their reruns park before each step; failed_messages and rejected_records: those up to as_of predate a restore, so only a resend with overwrite_newer sends them */
+  restored?: boolean;
+  /** parked_run and failed_runs: the workflow was renamed or removed; migrate the runs to its new name, or end them */
+  not_deployed?: boolean;
+  /** with the reason queue_stopped: the messages that wait in the queue */
+  waiting?: number;
+  /** only for backlog */
+  backlog?: Subscription;
+  /** request_ids, and a paused backlog or source: the period whose work the restored cluster does not know */
+  lost?: TodoPeriod;
+  /** only for position_reset */
+  position?: PositionReset;
+  /** approval, parked_run, failed_runs and paused: up to 20 of the runs */
+  runs?: TodoRun[];
+  /** outcome: the oldest 20 */
+  outcomes?: OnceRecord[];
+  /** job_run: the oldest 20 */
+  job_runs?: TodoJobRun[];
+  /** rejected_records: the oldest 20 */
+  records?: TodoRecord[];
+  /** failed_messages: their group, whose cause selects them */
+  failure?: FailureGroup;
+  /** failed_messages: up to 20 to use instead of the cause, if others in the group wait for an unknown outcome; resend them with skip_resolved */
+  messages?: Message[];
+  /** only for changed_input */
+  input?: TodoInput;
+  /** only for join_request */
+  join?: TodoJoin;
+  /** only for setting */
+  setting?: TodoSetting;
+  /** only for removal, whose count is the number of absent rows */
+  removal?: IntegrationRemoval;
+  /** only for not_removed */
+  withheld?: IntegrationWithheldRemoval;
+  /** only for unconfirmed_keys and affected_inputs */
+  unconfirmed?: IntegrationUnconfirmedKeys;
+}
+
+/** TodoPeriod is the time between a backup and its restore. */
+export interface TodoPeriod {
+  /** absent if it is unknown */
+  from?: string;
+  to: string;
+}
+
+/** TodoSetting is a field of the definition that is the item's subject. */
+export interface TodoSetting {
+  /** of the definition */
+  kind: string;
+  field: string;
+  /** the value may be kept; otherwise, the definition breaks a rule */
+  pinned?: boolean;
+  /** the safe value is known; otherwise, edit the definition */
+  adoptable?: boolean;
+  /** address_in_use: the channel that has the address */
+  other?: string;
+  /** the integrations that it concerns; the subject is the service of the first */
+  integrations?: string[];
+}
+
+/** TodoRun is a run of the item's workflow. */
+export interface TodoRun {
+  id: string;
+  /** pass it to the action, which then fails if another operator was first */
+  version: number;
+  since: string;
+  /** when the approval times out */
+  due?: string;
+  /** of an approval: each of them ends the wait */
+  signals?: string[];
+  /** of an approval: the signals that require data */
+  need_data?: string[];
+  /** of an approval: the question; only from /todo/content */
+  ask?: string;
+  /** of a parked run: what is wrong; of the first failed run: its error */
+  problem?: string;
+  /** those that the state of a parked, failed or paused run allows */
+  actions?: string[];
+}
+
+/** TodoJobRun is a run of the item's job. */
+export interface TodoJobRun {
+  /** also its idempotency key */
+  id: string;
+  /** pass it to the action, which then fails if another operator was first */
+  attempt: number;
+  planned: string;
+  /** why its outcome is unknown */
+  reason: string;
+}
+
+/** TodoRecord is a rejected record of the item's integration. */
+export interface TodoRecord {
+  /** its message ID, with which it is read, corrected, resent and discarded */
+  id: string;
+  file?: string;
+  line: number;
+  reason: string;
+  /** a code for the reason, if it is of a known type */
+  cause?: Cause;
+  /** its last resend was held back, because later input has written its key */
+  held?: boolean;
+}
+
+/** TodoInput is an input that lacks expected fields. */
+export interface TodoInput {
+  /** with which the editor opens it */
+  id: string;
+  file?: string;
+  missing: string[];
+}
+
+/** TodoJoin is a request to join the cluster. */
+export interface TodoJoin {
+  id: string;
+  /** from which the host asks */
+  address: string;
+  /** the joining host must show the same */
+  code: string;
 }
 
 /** Subscription is the backlog of a topic channel or an asynchronous HTTP channel. */
@@ -4292,6 +4765,73 @@ export interface MovedBacklog {
   messages: number;
 }
 
+/** SampleRequest asks for a sample to be read as a channel would read it. */
+export interface SampleRequest {
+  /** spec of a channel, which need not exist; body must be csv, xlsx, json or xml */
+  channel: unknown;
+  /** file name of the sample */
+  name?: string;
+  /** at most 2 MiB */
+  sample: string;
+  /** undeployed code with the channel's service, which is called once; it can read dictionaries and variables, but cannot use connections, topics or shared state */
+  package?: Package;
+}
+
+/** SampleResult is the result of a [SampleRequest]. */
+export interface SampleResult {
+  /** JSON text: the service's output, or without a package the input that a service would receive; absent after an error */
+  output?: string;
+  /** with file.batch, the records that cannot be read or do not match the service's input schema */
+  rejects: RejectedRecord[];
+  /** with file.batch, only the first 1,000 records were read */
+  more?: boolean;
+  /** why the whole sample cannot be read, or why the service failed */
+  error?: string;
+}
+
+/** RejectedRecord is a record of a sample that cannot be read or does not match the input schema. */
+export interface RejectedRecord {
+  file: string;
+  line: number;
+  /** the first invalid field */
+  field?: string;
+  error: string;
+  /** as written; truncated if it is very long */
+  record?: string;
+}
+
+/** SQLTable identifies a table. */
+export interface SQLTable {
+  /** only in PostgreSQL */
+  schema?: string;
+  name: string;
+}
+
+/** SQLTables lists the tables of a database. */
+export interface SQLTables {
+  items: SQLTable[];
+  /** the database has more tables than the 2,000 that are listed */
+  more?: boolean;
+}
+
+/** SQLColumn is a column that a statement can write. */
+export interface SQLColumn {
+  name: string;
+  /** as the database declares it, such as numeric(12,2) */
+  type: string;
+  not_null: boolean;
+  /** the database supplies a value if an insert omits the column */
+  default: boolean;
+}
+
+/** SQLColumns describes a table. */
+export interface SQLColumns {
+  /** without generated columns */
+  columns: SQLColumn[];
+  /** the columns of each unique key that an upsert can use; the primary key is first */
+  keys: string[][];
+}
+
 /** TrialRequest runs undeployed code, either with the stored input of Message or by calling Service with Input. */
 export interface TrialRequest {
   package: Package;
@@ -4341,6 +4881,86 @@ export interface TrialOperation {
   outcome: string;
 }
 
+/** ClusterUpgrade is the latest rolling upgrade of all nodes and witnesses. */
+export interface ClusterUpgrade {
+  id?: string;
+  /** none, preparing, switching, finishing, rolling_back, done, rejected, rolled_back or failed */
+  state: string;
+  /** account that started the upgrade */
+  by?: string;
+  /** year 1 if there has been none */
+  begun: string;
+  ended?: string;
+  aborted_by?: string;
+  /** timeout for each step of a member */
+  timeout_seconds: number;
+  /** node that coordinates the upgrade */
+  driver?: string;
+  /** why the upgrade stopped */
+  error?: string;
+  /** version of the new binaries; absent until a member has checked one */
+  to?: string;
+  /** the new version migrates the ODB, so every member tests it before any member serves from it */
+  migrates: boolean;
+  /** every member has passed, and a rollback is no longer possible */
+  committed: boolean;
+  /** do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again */
+  interrupt?: boolean;
+  binaries: UpgradeBinary[];
+  /** in upgrade order */
+  members: UpgradeStep[];
+}
+
+/** UpgradeStep is the progress of one member. */
+export interface UpgradeStep {
+  name: string;
+  id: string;
+  witness: boolean;
+  platform: string;
+  /** version before the upgrade */
+  from: string;
+  /** version that the member last reported */
+  version: string;
+  /** preparing, prepared, testing, tested, switching, switched, confirming, confirmed, finishing, done, reverting, reverted, failed, skipped or removed */
+  state: string;
+  /** when the member entered this state */
+  since: string;
+  /** bytes of the binary that the member has fetched */
+  received: number;
+  /** why the member has not completed its step yet */
+  waiting?: string;
+  error?: string;
+  /** running work that the member is waiting for, or that made it time out */
+  work?: RunningWork;
+  /** it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout */
+  work_unknown?: boolean;
+}
+
+/** UpgradeMember is a node or witness, as it last described itself. */
+export interface UpgradeMember {
+  name: string;
+  id: string;
+  witness: boolean;
+  /** empty if it is unknown */
+  version: string;
+  /** such as linux/amd64; empty if it is unknown */
+  platform: string;
+  /** why the member cannot be upgraded remotely */
+  obstacle?: string;
+  /** it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout */
+  work_unknown?: boolean;
+}
+
+/** BeginClusterUpgrade is the request to start a cluster upgrade. */
+export interface BeginClusterUpgrade {
+  /** SHA-256 hashes of binaries that were uploaded to this node, one for each platform in the cluster */
+  binaries: string[];
+  /** timeout for each step of a member; 10 to 3600, default 300 */
+  timeout_seconds?: number;
+  /** do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again */
+  interrupt?: boolean;
+}
+
 /** Upgrade is the last change of the program that a node runs, while it ran. */
 export interface Upgrade {
   /** none, leaving, switching, migrating, done or failed */
@@ -4386,92 +5006,6 @@ export interface BeginUpgrade {
   work_timeout_seconds?: number;
   /** do not wait for running work other than requests; work that outlasts a node's drain_timeout is canceled and may run again */
   interrupt?: boolean;
-}
-
-/** VerifyRequest asks whether the calls that a revision affects succeed. */
-export interface VerifyRequest {
-  /** the default is the latest promotion */
-  revision?: number;
-  /** from the first response; without it, counting starts now */
-  checkpoint?: string;
-  /** this is the last reading, so the cluster records what has passed; it always records failures */
-  final?: boolean;
-}
-
-/** AcceptRequest stops failed and unverified revisions from affecting later verifications. */
-export interface AcceptRequest {
-  /** accept this and all earlier revisions; the default is the newest */
-  revision?: number;
-}
-
-/** CallVerification compares the calls since a checkpoint with those before the revision, on all nodes. */
-export interface CallVerification {
-  revision: number;
-  /** passed, failed or not_verified */
-  result: string;
-  /** failed: calls_failed, runs_failed, records_rejected or earlier_failure; not verified: nothing_to_count, no_calls, runs_unfinished, silent, earlier_unverified or incomplete */
-  reason?: string;
-  /** why it has not passed */
-  detail?: string;
-  /** opaque; valid on every node */
-  checkpoint?: string;
-  items: VerifiedCalls[];
-  /** workflow runs and integration records are counted too; absent in earlier releases */
-  counts_work?: boolean;
-}
-
-/** VerifiedCalls is the result for one service, channel, workflow or integration. */
-export interface VerifiedCalls {
-  /** service or channel, which count calls; workflow, which counts runs; or integration, which counts records */
-  kind: string;
-  name: string;
-  /** passed, failed or not_verified */
-  result: string;
-  /** calls_failed, runs_failed, records_rejected, earlier_failure, no_calls, runs_unfinished, silent or earlier_unverified */
-  reason?: string;
-  /** the revision that affects it, which may precede the requested one */
-  revision?: number;
-  /** before the first change that has not passed: the calls of 15 whole minutes, or the latest runs and their records */
-  before: CallOutcomes;
-  after: CallOutcomes;
-}
-
-/** CallOutcomes counts completed calls, workflow runs or records. */
-export interface CallOutcomes {
-  succeeded: number;
-  /** status 500 or higher; parked runs */
-  failed: number;
-  /** status 400 to 499; failed runs; rejected records */
-  rejected: number;
-}
-
-/** WitnessAsk is what a witness sends that wants to take part, or another certificate. */
-export interface WitnessAsk {
-  /** join token ID; absent if the witness is already a member */
-  token?: string;
-  /** join token secret */
-  secret?: string;
-  /** display name */
-  name: string;
-  /** host:port at which the nodes reach the witness */
-  address: string;
-  /** certificate signing request for the witness's key, in DER */
-  request: string;
-}
-
-/** WitnessAnswer is what a witness has of the cluster. It has no key in it. */
-export interface WitnessAnswer {
-  cluster: string;
-  /** ODB replication group; the first group has no name */
-  group?: string;
-  network: string;
-  /** CA certificates that the nodes trust, in PEM */
-  authorities: string;
-  /** the witness's certificate, in PEM */
-  certificate: string;
-  nodes: Member[];
-  /** the upgrade_keys setting of the responding node */
-  upgrade_keys?: string;
 }
 
 /** Workflow summarizes a workflow that is deployed or has runs. */
@@ -4609,19 +5143,6 @@ export interface WorkflowError {
   details?: unknown;
 }
 
-/** WorkflowQuery selects runs, the newest first. */
-export interface WorkflowQuery {
-  workflow?: string;
-  /** a state, open (not finished) or overdue */
-  state?: string;
-  step?: string;
-  reason?: string;
-  /** a part of the run's ID */
-  q?: string;
-  after?: string;
-  limit?: number;
-}
-
 /** WorkflowRunRef names a run. */
 export interface WorkflowRunRef {
   workflow: string;
@@ -4672,172 +5193,6 @@ export interface WorkflowOutcome {
   detail?: string;
   /** what the action repeats, skips or leaves as it is, one item per line; also with dry_run */
   warning?: string;
-}
-
-/** DescribeWSDLRequest gives a WSDL either as files or as the soap settings of a connection. */
-export interface DescribeWSDLRequest {
-  /** a WSDL and the documents that it imports, in base64 by file name; at most 8 MiB and 501 files */
-  files?: Record<string, string>;
-  /** the text of the WSDL, instead of files */
-  wsdl?: string;
-  imports?: WSDLImport[];
-  port?: string;
-  version?: string;
-  /** name of the operation whose request fields are returned */
-  operation?: string;
-}
-
-/** WSDLDescription describes one port of a WSDL. */
-export interface WSDLDescription {
-  /** for files: the value of soap.wsdl */
-  wsdl?: string;
-  /** for files: the value of soap.imports */
-  imports?: WSDLImport[];
-  port: string;
-  version: string;
-  address: string;
-  /** all ports that use SOAP over HTTP */
-  ports: string[];
-  operations: WSDLOperation[];
-  warnings: string[];
-  /** the scalar values that the requested operation accepts; at most 300 */
-  fields?: WSDLField[];
-  /** optional fields were omitted to stay within the limit */
-  more_fields?: boolean;
-}
-
-/** WSDLOperation is an operation with the top-level properties of its messages. */
-export interface WSDLOperation {
-  name: string;
-  action: string;
-  /** ? marks an optional property, and [] an array */
-  input: string[];
-  /** null for a one-way operation */
-  output: string[];
-  /** why the operation cannot be called */
-  unsupported?: string;
-}
-
-/** WSDLField is a scalar value in the request of a [WSDLOperation]. */
-export interface WSDLField {
-  /** property names; 0 stands for the elements of a list */
-  path: unknown[];
-  /** text, integer, decimal, date, dateTime or boolean */
-  type: string;
-  /** the value is required whenever the innermost optional element around it is present */
-  required?: boolean;
-  /** the optional elements around the value, outermost first, each as the length of its path */
-  optional?: number[];
-  /** the allowed values, if there are at most 20 */
-  values?: string[];
-}
-
-/** AuditEntry is one line of the audit log: who did or tried what, from where and how it ended. It never has a secret. */
-export interface AuditEntry {
-  /** from 1, without holes */
-  seq: number;
-  /** when it was appended: the database's clock, in microseconds */
-  at: string;
-  node?: string;
-  /** account, or "node <name>"; empty: a stranger */
-  actor?: string;
-  /** as in Actor */
-  source?: string;
-  /** the caller's address; empty on the node's own box */
-  addr?: string;
-  /** operation of the admin API, or what a node did by itself */
-  action: string;
-  /** "kind/name", "account/name" … */
-  subject?: string;
-  /** "done", "refused" or "failed" */
-  outcome: string;
-  /** status and reason */
-  detail?: string;
-  /** the revision that it made; 0 for none */
-  revision?: number;
-  cid?: string;
-  /** of this entry and the hash before it; see AuditHash */
-  hash: string;
-}
-
-/** GeneratedCertificate is an alias for [api.ClientCertificate]. */
-export type GeneratedCertificate = ClientCertificate;
-
-/** Definition is one configured object in the ODB. */
-export interface Definition {
-  /** immutable, from [NewID] */
-  id: string;
-  /** one of [KindNames] */
-  kind: string;
-  /** unique within the kind; may change */
-  name: string;
-  /** 1 when created, +1 with each change of it */
-  version: number;
-  /** the revision that wrote this version */
-  revision: number;
-  /** canonical, see [Encode]; secrets only as references */
-  spec: unknown;
-  /** the database's clock */
-  updated: string;
-  resolved?: unknown;
-}
-
-/** Answer is what a service answered. */
-export interface Answer {
-  Body: string;
-  /** "application/json" unless the service chose another */
-  ContentType: string;
-  /** what a channel would answer with */
-  Status: number;
-  CID: string;
-}
-
-/** JoinToken is what the ODB keeps of a join token: not its secret. */
-export interface JoinToken {
-  id: string;
-  /** in all */
-  uses: number;
-  /** uses */
-  left: number;
-  approve: boolean;
-  by: string;
-  note?: string;
-  /** the database's clock */
-  created: string;
-  expires: string;
-}
-
-/** CheckReport is what a check of an ODB found. */
-export interface CheckReport {
-  /** sqlite, postgres, mysql or oracle */
-  kind: string;
-  /** file or host, without credentials */
-  where: string;
-  /** version of the database software */
-  version?: string;
-  /** latest migration applied; 0 if there are no tables yet */
-  schema: number;
-  /** latest migration that this binary supports */
-  knows: number;
-  revision: number;
-  /** latency of a small query, in nanoseconds */
-  latency: number;
-  /** how far the database clock is ahead of this host's, in nanoseconds */
-  clock_away: number;
-  tables?: TableCount[];
-  findings: OdbFinding[];
-}
-
-/** Storage is what an ODB keeps, or what was freed of it. */
-export interface Storage {
-  retention: Retention;
-  stored: Stored[];
-  /** undelivered messages, dead letters and deduplication IDs, to which the retention policy does not apply, and workflow runs */
-  messages?: Stored[];
-  /** size of the SQLite file */
-  file_bytes?: number;
-  /** unused space in the SQLite file */
-  free_bytes?: number;
 }
 
 /** AppInfo says what answers below /api. */
@@ -6560,319 +6915,6 @@ export interface IntegrationDecidedKeys {
   inputs?: number;
 }
 
-/** Renewal is the state of an automatic certificate. */
-export interface Renewal {
-  /** of the certificate definition */
-  name: string;
-  /** as defined; the current certificate can have others */
-  hosts: string[];
-  directory: string;
-  /** pending, ordering, active, failed, paused or disabled */
-  state: string;
-  /** while ordering: connecting, validating or issuing */
-  step?: string;
-  /** the node that is ordering */
-  node?: string;
-  /** URL of the CA's terms of service */
-  terms?: string;
-  /** the current one; absent until the first is issued */
-  certificate?: CertificateSummary;
-  /** when the next renewal starts */
-  renew_at?: string;
-  /** why the last order failed, or why one that is due cannot start */
-  problem?: Notice;
-  failing_since?: string;
-  /** since the last success or change of the settings */
-  attempts?: number;
-  /** when the next attempt starts */
-  retry_at?: string;
-  /** the CA has asked for a pause, so no attempt can be requested */
-  throttled?: boolean;
-}
-
-/** PositionReset says why a SQL channel has stopped: its table has new rows behind the saved position. */
-export interface PositionReset {
-  /** pass it to the decision, which then fails if another operator was first */
-  id: string;
-  table: string;
-  /** the position up to which the channel has read */
-  saved: string;
-  /** the highest position before it rose again; absent if the table was empty */
-  fell_to?: string;
-}
-
-/** PositionDecision says where a channel resumes after a [PositionReset]. */
-export interface PositionDecision {
-  /** from the to-do list */
-  id: string;
-  /** start: deliver all rows of the table; saved: skip the rows up to the saved position */
-  from: string;
-}
-
-/** ChannelMessage is a request, a file or a topic's message. */
-export interface ChannelMessage {
-  /** the body or the file; at most 10 MiB */
-  content?: string;
-  /** for a file channel: the name, without a folder */
-  file?: string;
-  /** for a file channel: the file is only a sample, so an integration removes no rows from a mirrored table */
-  sample?: boolean;
-  /** for HTTP; default: the channel's method, or POST for ANY */
-  method?: string;
-  /** for HTTP, with the query; default: the channel's path */
-  path?: string;
-  /** for HTTP, including the credential that the channel requires */
-  headers?: Record<string, string>;
-  /** for an MCP channel: the tool to call; content is then the JSON object of its arguments */
-  tool?: string;
-}
-
-/** SentMessage is the result of [SendMessage]. */
-export interface SentMessage {
-  /** the node's time before it sent the message */
-  at: string;
-  /** correlation ID; absent for a file, which gets one when the channel reads it */
-  cid?: string;
-  file?: string;
-  /** the node that wrote the file */
-  node?: string;
-  /** of the HTTP response; 400 or more if the channel or the service rejected the request */
-  status?: number;
-  content_type?: string;
-  /** the first 1 MiB of the response's body */
-  response?: string;
-  truncated?: boolean;
-  /** of a tool call; absent if the request was rejected before that, or the response is truncated */
-  tool?: ToolResult;
-}
-
-/** ChannelTool is a tool of an MCP channel, as an agent sees it. */
-export interface ChannelTool {
-  name: string;
-  description?: string;
-  /** any other tool requires the argument request_id */
-  read_only?: boolean;
-  /** JSON Schema of the arguments */
-  input: unknown;
-  /** JSON Schema of the structured result; absent if it is unspecified */
-  output?: unknown;
-  /** absent for the generated tool that reads workflow runs */
-  service?: string;
-  /** a call starts a run of a workflow */
-  workflow?: boolean;
-  /** the service has no description */
-  undocumented?: boolean;
-}
-
-/** ChannelTools is the result of [ListTools]. */
-export interface ChannelTools {
-  items: ChannelTool[];
-  unavailable?: UnavailableTool[];
-}
-
-/** UnavailableTool is a listed service that agents cannot use. */
-export interface UnavailableTool {
-  service: string;
-  /** why it cannot be a tool; absent if it is disabled or not running */
-  problem?: string;
-}
-
-/** ToolResult is the outcome of a tool call. */
-export interface ToolResult {
-  /** the tool returned an error, or the channel has no such tool */
-  failed?: boolean;
-  /** the result or the error, as an agent reads it */
-  text: string;
-  /** the ID of the run, if the result refers to one of the tool's workflow */
-  run?: string;
-}
-
-/** Consent is the state of a security definition with the grant authorization_code. It has no token. */
-export interface Consent {
-  /** a sign-in is stored for the current settings, and the provider has not rejected it */
-  valid: boolean;
-  /** the Signalbox account that completed the last sign-in */
-  by?: string;
-  /** time of the last sign-in */
-  at?: string;
-  /** why a sign-in is required */
-  problem?: string;
-  /** a code for the problem */
-  cause?: Cause;
-}
-
-/** ConsentStart is the body of [StartConsent]. */
-export interface ConsentStart {
-  /** http://127.0.0.1:PORT or the https address of the web console, followed by /oidc/callback */
-  redirect_uri: string;
-}
-
-/** ConsentFinish is the body of [FinishConsent]. */
-export interface ConsentFinish {
-  /** the value that the start returned */
-  flow: string;
-  /** query string of the provider's redirect */
-  response: string;
-}
-
-/** SettingDecision decides the setting of a definition that the to-do list has. */
-export interface SettingDecision {
-  /** true: store the safe value; false: keep the pinned value */
-  adopt: boolean;
-}
-
-/** RunDecision names what an operator has examined. */
-export interface RunDecision {
-  /** the attempt that was checked in the remote system; the request fails if the run has had another since */
-  attempt?: number;
-}
-
-/** Mailbox is the body of [ConnectMailbox]. */
-export interface Mailbox {
-  /** microsoft or google */
-  provider: string;
-  /** name of the security definition; the connections are NAME-smtp and NAME-imap */
-  name: string;
-  /** mail address of the mailbox */
-  address: string;
-  /** for microsoft, the directory (tenant) ID or domain */
-  tenant?: string;
-  /** ID of the application at the provider */
-  client_id: string;
-  /** secret of the application, or an env:, file: or cred: reference */
-  client_secret: string;
-  /** create an SMTP connection */
-  send?: boolean;
-  /** create an IMAP connection */
-  receive?: boolean;
-  /** save the connections even if a test fails */
-  save_anyway?: boolean;
-  /** replaces the provider's */
-  authorization_url?: string;
-  /** replaces the provider's */
-  token_url?: string;
-  /** replaces the provider's */
-  scopes?: string[];
-  /** HOST or HOST:PORT; replaces the provider's */
-  smtp_server?: string;
-  /** HOST or HOST:PORT; replaces the provider's */
-  imap_server?: string;
-  /** required, starttls or none; replaces the provider's for both connections */
-  tls_mode?: string;
-  /** PEM CA certificates that verify the servers and the token endpoint */
-  ca?: string;
-  /** private networks in which the servers and the token endpoint may be */
-  allow?: string[];
-  /** HTTP proxy for the token endpoint */
-  proxy_url?: string;
-}
-
-/** MailboxResult says how far a mailbox is connected. */
-export interface MailboxResult {
-  /** sign_in_required, test_failed or saved */
-  state: string;
-  /** name of the security definition, which is saved in every state */
-  security: string;
-  /** empty while a sign-in is required */
-  connections: MailboxConnection[];
-}
-
-/** MailboxConnection is a connection of a mailbox, with the result of its test. */
-export interface MailboxConnection {
-  name: string;
-  /** smtp or imap */
-  type: string;
-  test: ConnectionTest;
-}
-
-/** CertificateSummary describes the server certificate of a chain. */
-export interface CertificateSummary {
-  /** host names and addresses for which it is valid */
-  hosts: string[];
-  issuer: string;
-  /** in hexadecimal */
-  serial: string;
-  from: string;
-  until: string;
-}
-
-/** CertificateTexts is the body of [DescribeCertificates]. */
-export interface CertificateTexts {
-  /** each is a certificate in PEM, optionally with its chain */
-  texts: string[];
-}
-
-/** CertificateDescription is the result for one text. */
-export interface CertificateDescription {
-  /** absent if the text has no readable certificate */
-  summary?: CertificateSummary;
-}
-
-/** CertificateFile is an uploaded file. */
-export interface CertificateFile {
-  /** used in error messages */
-  name: string;
-  /** PEM, DER, PKCS#7 or PKCS#12 */
-  content: string;
-}
-
-/** CertificateUpload is the body of [ReadCertificateFiles]. */
-export interface CertificateUpload {
-  /** name of the definition, which need not exist yet; default: derived from the first host */
-  name?: string;
-  /** at most 20, in any order */
-  files: CertificateFile[];
-  /** of a PKCS#12 file */
-  password?: string;
-}
-
-/** UploadedCertificate has the fields of a certificate definition, or the reason why the files are unusable. */
-export interface UploadedCertificate {
-  /** the only definition in which key is valid */
-  name?: string;
-  /** the certificate and its chain, in PEM */
-  certificate?: string;
-  /** reference to the encrypted key; absent if the files have none */
-  key?: unknown;
-  problem?: Notice;
-}
-
-/** RestoreDecision decides on channels after a restore. Exactly one of Channels and All must be set. */
-export interface RestoreDecision {
-  /** deliver or discard a restored backlog, deliver from the restored position of a source, or dismiss the item about the request IDs of an MCP channel */
-  decision: string;
-  /** their names, or those of jobs */
-  channels?: string[];
-  /** all channels and jobs that wait for this decision */
-  all?: boolean;
-}
-
-/** RestoreDecided is the result of a [RestoreDecision]. */
-export interface RestoreDecided {
-  channels: string[];
-  /** number of restored messages that were released or deleted */
-  messages: number;
-}
-
-/** DriftReport is a cluster's drift and the promotions that it no longer has. */
-export interface DriftReport extends Drift {
-  /** revisions of the promotions that a revert or rollback has undone */
-  reverted?: number[];
-}
-
-/** DiscardRequest returns one definition or package to its promoted state. */
-export interface DiscardRequest {
-  /** as in the items of the drift */
-  target_id: string;
-  answers?: MergeAnswers;
-  /** return the plan without applying it */
-  dry_run?: boolean;
-  /** reject the request unless the plan still has this digest */
-  digest?: string;
-  /** reason recorded in the change log */
-  reason?: string;
-}
-
 /** Request has the change to rehearse. Exactly one of Merge, Integration and Packages is set. */
 export interface RehearsalRequest {
   /** a promotion, as for POST /merge/plan */
@@ -6975,175 +7017,99 @@ export interface Omission {
   count: number;
 }
 
-/** TodoList is what waits for a person in one cluster. */
-export interface TodoList {
-  /** at most 200: a paused cluster first, then stopped queues, then those with a deadline, then the oldest */
-  items: TodoItem[];
-  /** number of further items */
-  omitted?: number;
-  /** what could not be read; unless it is absent, an empty list does not mean that nothing waits */
-  incomplete?: TodoGap[];
-}
-
-/** TodoGap says why items may be missing. */
-export interface TodoGap {
-  /** workflows, outcomes, jobs, messages, integrations, settings, pauses or join_requests */
-  source: string;
-  /** the nodes that did not respond */
-  nodes?: string[];
-  detail: string;
-}
-
-/** TodoItem is a number of equal things that need the same action. A viewer gets the fields up to Step, except Due. */
-export interface TodoItem {
-  /** the same in every list that has the item */
-  id: string;
-  /** approval, outcome, job_run, position_reset, parked_run, failed_runs, rejected_records, changed_input, failed_messages, backlog, request_ids, removal, not_removed, unconfirmed_keys, affected_inputs, setting, paused or join_request; later releases add others */
-  kind: string;
-  /** name of the workflow, service, channel, integration, job, backup schedule, cluster or joining node */
-  subject: string;
-  count: number;
-  /** when the oldest began to wait; absent if that is unknown */
-  since?: string;
-  /** the earliest time at which one expires without a decision */
-  due?: string;
-  /** approve, settle, retry, rerun, correct, edit, resend, discard, move, fix, confirm, review or resume; later releases add others */
+/** AuditEntry is one line of the audit log: who did or tried what, from where and how it ended. It never has a secret. */
+export interface AuditEntry {
+  /** from 1, without holes */
+  seq: number;
+  /** when it was appended: the database's clock, in microseconds */
+  at: string;
+  node?: string;
+  /** account, or "node <name>"; empty: a stranger */
+  actor?: string;
+  /** as in Actor */
+  source?: string;
+  /** the caller's address; empty on the node's own box */
+  addr?: string;
+  /** operation of the admin API, or what a node did by itself */
   action: string;
-  /** the minimum role for the action */
-  role: Role;
-  /** parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, backlog, source, job or backup; failed_messages: orphaned if their channel was deleted; failed_messages and outcome: queue_stopped if their target's queue waits for them */
-  reason?: string;
-  /** parked_run: the step; approval: the awaited signals */
-  step?: string;
-  /** the error or the reason, in English */
+  /** "kind/name", "account/name" … */
+  subject?: string;
+  /** "done", "refused" or "failed" */
+  outcome: string;
+  /** status and reason */
   detail?: string;
-  /** paused: the code of detail */
-  cause?: Cause;
-  /** the service or workflow */
-  service?: string;
-  /** outcome: the connection whose remote system must be checked */
-  connection?: string;
-  /** the item asks about nothing that changed after this time; a bulk action should skip what did */
-  as_of?: string;
-  /** failed_runs: some failed before a restore, so their reruns park before each step; failed_messages and rejected_records: those up to as_of predate a restore, so only a resend with overwrite_newer sends them */
-  restored?: boolean;
-  /** parked_run and failed_runs: the workflow was renamed or removed; migrate the runs to its new name, or end them */
-  not_deployed?: boolean;
-  /** with the reason queue_stopped: the messages that wait in the queue */
-  waiting?: number;
-  /** only for backlog */
-  backlog?: Subscription;
-  /** request_ids, and a paused backlog or source: the period whose work the restored cluster does not know */
-  lost?: TodoPeriod;
-  /** only for position_reset */
-  position?: PositionReset;
-  /** approval, parked_run, failed_runs and paused: up to 20 of the runs */
-  runs?: TodoRun[];
-  /** outcome: the oldest 20 */
-  outcomes?: OnceRecord[];
-  /** job_run: the oldest 20 */
-  job_runs?: TodoJobRun[];
-  /** rejected_records: the oldest 20 */
-  records?: TodoRecord[];
-  /** failed_messages: their group, whose cause selects them */
-  failure?: FailureGroup;
-  /** failed_messages: up to 20 to use instead of the cause, if others in the group wait for an unknown outcome; resend them with skip_resolved */
-  messages?: Message[];
-  /** only for changed_input */
-  input?: TodoInput;
-  /** only for join_request */
-  join?: TodoJoin;
-  /** only for setting */
-  setting?: TodoSetting;
-  /** only for removal, whose count is the number of absent rows */
-  removal?: IntegrationRemoval;
-  /** only for not_removed */
-  withheld?: IntegrationWithheldRemoval;
-  /** only for unconfirmed_keys and affected_inputs */
-  unconfirmed?: IntegrationUnconfirmedKeys;
+  /** the revision that it made; 0 for none */
+  revision?: number;
+  cid?: string;
+  /** of this entry and the hash before it; see AuditHash */
+  hash: string;
 }
 
-/** TodoPeriod is the time between a backup and its restore. */
-export interface TodoPeriod {
-  /** absent if it is unknown */
-  from?: string;
-  to: string;
-}
-
-/** TodoSetting is a field of the definition that is the item's subject. */
-export interface TodoSetting {
-  /** of the definition */
+/** Definition is one configured object in the ODB. */
+export interface Definition {
+  /** immutable, from [NewID] */
+  id: string;
+  /** one of [KindNames] */
   kind: string;
-  field: string;
-  /** the value may be kept; otherwise, the definition breaks a rule */
-  pinned?: boolean;
-  /** the safe value is known; otherwise, edit the definition */
-  adoptable?: boolean;
-  /** address_in_use: the channel that has the address */
-  other?: string;
-  /** the integrations that it concerns; the subject is the service of the first */
-  integrations?: string[];
-}
-
-/** TodoRun is a run of the item's workflow. */
-export interface TodoRun {
-  id: string;
-  /** pass it to the action, which then fails if another operator was first */
+  /** unique within the kind; may change */
+  name: string;
+  /** 1 when created, +1 with each change of it */
   version: number;
-  since: string;
-  /** when the approval times out */
-  due?: string;
-  /** of an approval: each of them ends the wait */
-  signals?: string[];
-  /** of an approval: the signals that require data */
-  need_data?: string[];
-  /** of an approval: the question; only from /todo/content */
-  ask?: string;
-  /** of a parked run: what is wrong; of the first failed run: its error */
-  problem?: string;
-  /** those that the state of a parked, failed or paused run allows */
-  actions?: string[];
+  /** the revision that wrote this version */
+  revision: number;
+  /** canonical, see [Encode]; secrets only as references */
+  spec: unknown;
+  /** the database's clock */
+  updated: string;
+  resolved?: unknown;
 }
 
-/** TodoJobRun is a run of the item's job. */
-export interface TodoJobRun {
-  /** also its idempotency key */
+/** JoinToken is what the ODB keeps of a join token: not its secret. */
+export interface JoinToken {
   id: string;
-  /** pass it to the action, which then fails if another operator was first */
-  attempt: number;
-  planned: string;
-  /** why its outcome is unknown */
-  reason: string;
+  /** in all */
+  uses: number;
+  /** uses */
+  left: number;
+  approve: boolean;
+  by: string;
+  note?: string;
+  /** the database's clock */
+  created: string;
+  expires: string;
 }
 
-/** TodoRecord is a rejected record of the item's integration. */
-export interface TodoRecord {
-  /** its message ID, with which it is read, corrected, resent and discarded */
-  id: string;
-  file?: string;
-  line: number;
-  reason: string;
-  /** a code for the reason, if it is of a known type */
-  cause?: Cause;
-  /** its last resend was held back, because later input has written its key */
-  held?: boolean;
+/** CheckReport is what a check of an ODB found. */
+export interface CheckReport {
+  /** sqlite, postgres, mysql or oracle */
+  kind: string;
+  /** file or host, without credentials */
+  where: string;
+  /** version of the database software */
+  version?: string;
+  /** latest migration applied; 0 if there are no tables yet */
+  schema: number;
+  /** latest migration that this binary supports */
+  knows: number;
+  revision: number;
+  /** latency of a small query, in nanoseconds */
+  latency: number;
+  /** how far the database clock is ahead of this host's, in nanoseconds */
+  clock_away: number;
+  tables?: TableCount[];
+  findings: OdbFinding[];
 }
 
-/** TodoInput is an input that lacks expected fields. */
-export interface TodoInput {
-  /** with which the editor opens it */
-  id: string;
-  file?: string;
-  missing: string[];
-}
-
-/** TodoJoin is a request to join the cluster. */
-export interface TodoJoin {
-  id: string;
-  /** from which the host asks */
-  address: string;
-  /** the joining host must show the same */
-  code: string;
+/** Storage is what an ODB keeps, or what was freed of it. */
+export interface Storage {
+  retention: Retention;
+  stored: Stored[];
+  /** undelivered messages, dead letters and deduplication IDs, to which the retention policy does not apply, and workflow runs */
+  messages?: Stored[];
+  /** size of the SQLite file */
+  file_bytes?: number;
+  /** unused space in the SQLite file */
+  free_bytes?: number;
 }
 
 /** Retention says how much of its past an ODB keeps. 0 is no limit. */
@@ -7162,6 +7128,16 @@ export interface Retention {
 
 /** Role is what an account may do; each includes the ones before it. */
 export type Role = "viewer" | "support" | "operator" | "developer" | "admin";
+
+/** Fault is one thing wrong with an input, at a place in it. */
+export interface Fault {
+  /** JSON pointer (RFC 6901); empty means the whole input */
+  pointer: string;
+  /** what is wrong and what would be right */
+  message: string;
+  /** set if clients handle the fault specially: "inapplicable", "undefined_variable" */
+  code?: string;
+}
 
 /** AuditHead is the end of the audit log. The zero value is that of an empty one. */
 export interface AuditHead {
@@ -7195,22 +7171,6 @@ export interface Actor {
 /** Op is what a change does to a definition. */
 export type Op = "create" | "update" | "rename" | "delete";
 
-/** FieldDiff is one field that differs between two specs. */
-export interface FieldDiff {
-  pointer: string;
-  /** absent: not set (default) */
-  before?: unknown;
-  /** absent: not set (default) */
-  after?: unknown;
-}
-
-/** Problem says that a node could not put a definition into force, and why. It is a state, not an event: it lasts until an Apply succeeds. */
-export interface OdbProblem {
-  kind: string;
-  name: string;
-  reason: string;
-}
-
 /** Field describes one field of a spec, read off its struct tags: `json` (name), `title`, `help`, `default`, `enum` (comma-separated; * stands for all values that the `when` of other fields have), `ref` (a kind), `required`, `unless` ("body=mcp": not required with that value of that field), `when` ("type=http,sql": only with that value of that field), `or` (an earlier boolean field that makes the field apply regardless of `when`), `min`, `max`, `multiline`, `example`, `credentials` (a map of texts in which credentials are kept like secrets), `literal` (cannot be bound to a variable). `default_if` ("type=imap:5m") is another default for one value of an earlier field. `was` is the default of the previous release, if it differed; see [EncodeLike]. Every field but an object needs `class`, a [FieldClass]. `with` names a field of the same object with which a merge treats it as one value. Some tags affect only forms, through [Schema]: `advanced` folds the field; `show` ("body=soap" or "driver!=sqlite") hides it while it is empty and the condition is false, and may name a field of an enclosing object; `oneof` titles a choice among the fields that share it. `rank` sorts a field from 1 to 9, where required fields have 2 and others 5; `beside` names the field whose row it shares; `types` limits what is offered for a `ref` (see suitableTypes). */
 export interface Field {
   name: string;
@@ -7239,6 +7199,22 @@ export interface Field {
   /** accepts {"var": NAME}; for a map, its values do */
   variable?: boolean;
 }
+
+/** Problem says that a node could not put a definition into force, and why. It is a state, not an event: it lasts until an Apply succeeds. */
+export interface OdbProblem {
+  kind: string;
+  name: string;
+  reason: string;
+}
+
+/** WSDLImport is a document that a WSDL imports or includes, directly or indirectly. */
+export interface WSDLImport {
+  location: string;
+  content: string;
+}
+
+/** SetupAction is what a host that is waiting for setup becomes. */
+export type SetupAction = "init" | "join" | "restore";
 
 /** Faults lists all that is wrong with one input, so that nobody mends them one by one. */
 export type Faults = Fault[];
@@ -7283,27 +7259,41 @@ export interface JoinRequest {
   expires: string;
 }
 
+/** Limit is the query parameter for the size of a page. A handler gets 100 if it is absent or 0. More than 1000 is rejected. */
+export type Limit = number;
+
 /** Rotation says what a node is given to do; an administrator sets it. */
 export type OdbRotation = "online" | "draining" | "maintenance";
 
-/** Fault is one thing wrong with an input, at a place in it. */
-export interface Fault {
-  /** JSON pointer (RFC 6901); empty means the whole input */
+/** FieldDiff is one field that differs between two specs. */
+export interface FieldDiff {
   pointer: string;
-  /** what is wrong and what would be right */
-  message: string;
-  /** set if clients handle the fault specially: "inapplicable", "undefined_variable" */
-  code?: string;
+  /** absent: not set (default) */
+  before?: unknown;
+  /** absent: not set (default) */
+  after?: unknown;
 }
 
-/** SetupAction is what a host that is waiting for setup becomes. */
-export type SetupAction = "init" | "join" | "restore";
+/** Mode says what the handler serves. */
+export type Mode = "desktop" | "browser" | "node";
 
-/** WSDLImport is a document that a WSDL imports or includes, directly or indirectly. */
-export interface WSDLImport {
-  location: string;
-  content: string;
-}
+/** State is the health of a cluster as this machine sees it. */
+export type AppState = "up" | "down" | "unknown";
+
+/** ChangeType says what changed. */
+export type ChangeType = "list" | "health" | "status" | "sign_in" | "vault" | "settings" | "cluster" | "shell";
+
+/** VaultKind says where credentials are kept. */
+export type VaultKind = "keyring" | "file" | "passphrase";
+
+/** ImportKind says what a cluster of a file is to the list. */
+export type ImportKind = "new" | "same" | "differs" | "broken";
+
+/** ShellEventType says what a window tells. */
+export type ShellEventType = "command" | "link" | "cluster" | "drop" | "close";
+
+/** GPUPolicy says whether the page is drawn with the graphics processor. */
+export type GPUPolicy = "never" | "on-demand" | "always";
 
 /** TableCount is how many rows a table has. */
 export interface TableCount {
@@ -7336,27 +7326,6 @@ export interface Stored {
   /** size of the removable packages */
   spare_bytes?: number;
 }
-
-/** Mode says what the handler serves. */
-export type Mode = "desktop" | "browser" | "node";
-
-/** State is the health of a cluster as this machine sees it. */
-export type AppState = "up" | "down" | "unknown";
-
-/** ChangeType says what changed. */
-export type ChangeType = "list" | "health" | "status" | "sign_in" | "vault" | "settings" | "cluster" | "shell";
-
-/** VaultKind says where credentials are kept. */
-export type VaultKind = "keyring" | "file" | "passphrase";
-
-/** ImportKind says what a cluster of a file is to the list. */
-export type ImportKind = "new" | "same" | "differs" | "broken";
-
-/** ShellEventType says what a window tells. */
-export type ShellEventType = "command" | "link" | "cluster" | "drop" | "close";
-
-/** GPUPolicy says whether the page is drawn with the graphics processor. */
-export type GPUPolicy = "never" | "on-demand" | "always";
 
 /** FieldType says what a field of a spec holds. */
 export type FieldType = "string" | "integer" | "number" | "boolean" | "duration" | "size" | "secret" | "list" | "map" | "object" | "json";
@@ -7507,8 +7476,6 @@ export const CauseCode = {
 } as const;
 /** Code holds the stable codes of problems, for programs. */
 export const Code = {
-  Pending: "authorization_pending",
-  SlowDown: "slow_down",
   BadRequest: "bad_request",
   Invalid: "invalid",
   Build: "build_failed",
@@ -7527,6 +7494,14 @@ export const Code = {
   NotApplicable: "not_applicable",
   SecondFactor: "second_factor_required",
   Enrollment: "enrollment_required",
+  Paused: "send_paused",
+  FileName: "send_file_name",
+  FileExists: "send_file_exists",
+  OtherPath: "send_other_path",
+  Pending: "authorization_pending",
+  SlowDown: "slow_down",
+  HeldBack: "held_back",
+  Restored: "restored",
   Unreachable: "unreachable",
   WrongAuthority: "wrong_authority",
   ReadOnly: "read_only",
@@ -7536,12 +7511,6 @@ export const Code = {
   Vault: "vault",
   NotHere: "not_here",
   RemovalUnconfirmed: "removal_unconfirmed",
-  Paused: "send_paused",
-  FileName: "send_file_name",
-  FileExists: "send_file_exists",
-  OtherPath: "send_other_path",
-  HeldBack: "held_back",
-  Restored: "restored",
 } as const;
 /** Text holds the texts that clients recognize. */
 export const Text = {

@@ -9,55 +9,23 @@ import (
 	"net/http"
 	"net/url"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/backupapi"
-	"signalbox.internal/odb"
-)
-
-// BackupRequest is an alias for [api.BackupRequest].
-type BackupRequest = api.BackupRequest
-
-// Backup is an alias for [api.Backup].
-type Backup = api.Backup
-
-// BackupPart is an alias for [api.BackupPart].
-type BackupPart = api.BackupPart
-
-// InspectedBackup is an alias for [api.InspectedBackup].
-type InspectedBackup = api.InspectedBackup
-
-// MissingPackage is an alias for [api.MissingPackage].
-type MissingPackage = api.MissingPackage
-
-// NewMissing calls [api.NewMissing].
-func NewMissing(lost []odb.Package) []MissingPackage { return api.NewMissing(lost) }
-
-// PassphraseHeader equals [api.PassphraseHeader].
-const PassphraseHeader = api.PassphraseHeader
-
-// LastBackup is an alias for [api.LastBackup].
-type LastBackup = api.LastBackup
-
-// These constants are documented in package [api].
-const (
-	BackupDone   = api.BackupDone
-	BackupFailed = api.BackupFailed
 )
 
 // Backup writes a backup of the whole cluster, encrypted to the passphrase, to w.
 // Unless it returns no error, what was written is no backup.
-func (c *Client) Backup(ctx context.Context, passphrase string, w io.Writer) (Backup, error) {
-	req, err := requestFor(backupapi.Backup, wire.Body[BackupRequest]{Body: BackupRequest{Passphrase: passphrase}})
+func (c *Client) Backup(ctx context.Context, passphrase string, w io.Writer) (backupapi.Backup, error) {
+	req, err := requestFor(backupapi.BackupOp, wire.WithBody(backupapi.BackupRequest{Passphrase: passphrase}))
 	if err != nil {
-		return Backup{}, err
+		return backupapi.Backup{}, err
 	}
 	resp, err := c.send(ctx, req)
 	if err != nil {
-		return Backup{}, err
+		return backupapi.Backup{}, err
 	}
 	defer resp.Body.Close()
-	var b Backup
+	var b backupapi.Backup
 	if err = copyBackup(w, resp); err == nil {
 		b, err = readBackup(resp.Trailer)
 	}
@@ -89,19 +57,19 @@ func orCanceled(ctx context.Context, err error) error {
 }
 
 // readBackup reads what comes after the last byte.
-func readBackup(trailer http.Header) (Backup, error) {
-	if why := trailer.Get(BackupFailed); why != "" {
-		return Backup{}, fmt.Errorf("the node could not complete the backup: %s", why)
+func readBackup(trailer http.Header) (backupapi.Backup, error) {
+	if why := trailer.Get(backupapi.BackupFailed); why != "" {
+		return backupapi.Backup{}, fmt.Errorf("the node could not complete the backup: %s", why)
 	}
-	var b Backup
-	if text := trailer.Get(BackupDone); text == "" || json.Unmarshal([]byte(text), &b) != nil {
-		return Backup{}, errors.New("read backup: the download is truncated")
+	var b backupapi.Backup
+	if text := trailer.Get(backupapi.BackupDone); text == "" || json.Unmarshal([]byte(text), &b) != nil {
+		return backupapi.Backup{}, errors.New("read backup: the download is truncated")
 	}
 	return b, nil
 }
 
 // InspectBackup reads a backup to its end on a node and tells what is in it. What
 // is none, is damaged, or is not opened by the passphrase is invalid. Role admin.
-func (c *Client) InspectBackup(ctx context.Context, passphrase string, file io.Reader) (InspectedBackup, error) {
-	return Call(ctx, c, backupapi.InspectBackup, backupapi.InspectBackupInput{Passphrase: url.PathEscape(passphrase), Body: file})
+func (c *Client) InspectBackup(ctx context.Context, passphrase string, file io.Reader) (backupapi.InspectedBackup, error) {
+	return c.Call(ctx, backupapi.InspectBackup, backupapi.InspectBackupInput{Passphrase: url.PathEscape(passphrase), Body: file})
 }

@@ -13,6 +13,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"signalbox.internal/node/api"
 )
 
 // request is one call before it is addressed to a node.
@@ -101,7 +103,7 @@ func encode(body any) ([]byte, error) {
 // path joins escaped parts below [Prefix].
 func path(parts ...string) string {
 	var b strings.Builder
-	b.WriteString(Prefix)
+	b.WriteString(api.Prefix)
 	for _, p := range parts {
 		b.WriteString("/" + url.PathEscape(p))
 	}

@@ -19,6 +19,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/signinapi"
+	"signalbox.internal/node/wire/timeseriesapi"
 	"signalbox.internal/odb"
 )
 
@@ -129,28 +134,30 @@ func TestProblems(t *testing.T) {
 		status      int
 		contentType string
 		body        string
-		check       func(*Problem) bool
+		check       func(*api.Problem) bool
 	}{
 		"whole": {
 			409, "application/problem+json", `{"title":"Conflict","status":409,"code":"conflict","detail":"it moved","cid":"c-1234567","current":{"version":3}}`,
-			func(p *Problem) bool {
+			func(p *api.Problem) bool {
 				return p.Code == "conflict" && p.Error() == "it moved" && string(p.Current) == `{"version":3}` && p.CID == "c-1234567" && p.RetryAfter == 7*time.Second
 			},
 		},
 		"faults": {
 			422, "application/problem+json; charset=utf-8", `{"status":422,"code":"invalid","detail":"bad","errors":[{"pointer":"/a","message":"is b"}]}`,
-			func(p *Problem) bool {
+			func(p *api.Problem) bool {
 				return p.Error() == "bad: /a: is b" && p.Title == "Unprocessable Entity" && p.CID == "from-header"
 			},
 		},
 		"build": {
 			422, "application/problem+json", `{"code":"build_failed","detail":"bad","messages":[{"file":"a.ts","line":3,"column":4,"text":"x"},{"file":"","text":"y"}]}`,
-			func(p *Problem) bool { return p.Error() == "bad\na.ts:3:4: x\ny" && p.Status == 422 },
+			func(p *api.Problem) bool { return p.Error() == "bad\na.ts:3:4: x\ny" && p.Status == 422 },
 		},
-		"a proxy":     {502, "text/html", "<h1>Bad Gateway</h1>", func(p *Problem) bool { return p.Status == 502 && strings.Contains(p.Error(), "502") && p.Code == "" }},
-		"broken":      {500, "application/problem+json", "{", func(p *Problem) bool { return p.Status == 500 && p.Error() != "" }},
-		"a redirect":  {302, "text/html", "", func(p *Problem) bool { return p.Status == 302 }},
-		"status lies": {403, "application/problem+json", `{"status":200,"code":"forbidden"}`, func(p *Problem) bool { return p.Status == 403 && p.Error() != "" }},
+		"a proxy": {502, "text/html", "<h1>Bad Gateway</h1>", func(p *api.Problem) bool {
+			return p.Status == 502 && strings.Contains(p.Error(), "502") && p.Code == ""
+		}},
+		"broken":      {500, "application/problem+json", "{", func(p *api.Problem) bool { return p.Status == 500 && p.Error() != "" }},
+		"a redirect":  {302, "text/html", "", func(p *api.Problem) bool { return p.Status == 302 }},
+		"status lies": {403, "application/problem+json", `{"status":200,"code":"forbidden"}`, func(p *api.Problem) bool { return p.Status == 403 && p.Error() != "" }},
 	}
 	for name, tc := range tests {
 		n := start(t, func(w http.ResponseWriter, _ *http.Request) {
@@ -161,8 +168,8 @@ func TestProblems(t *testing.T) {
 			w.WriteHeader(tc.status)
 			_, _ = io.WriteString(w, tc.body)
 		})
-		_, err := dial(t, n, n.URL).Me(t.Context())
-		p, ok := errors.AsType[*Problem](err)
+		_, err := dial(t, n, n.URL).Call(t.Context(), signinapi.GetMe, wire.None{})
+		p, ok := errors.AsType[*api.Problem](err)
 		if !ok || !tc.check(p) {
 			t.Errorf("%s: %#v", name, err)
 		}
@@ -179,7 +186,7 @@ func TestRedirectIsNotFollowed(t *testing.T) {
 	n := start(t, func(w http.ResponseWriter, r *http.Request) {
 		http.Redirect(w, r, other.URL, http.StatusTemporaryRedirect)
 	})
-	if _, err := dial(t, n, n.URL).Me(t.Context()); err == nil || other.calls.Load() != 0 {
+	if _, err := dial(t, n, n.URL).Call(t.Context(), signinapi.GetMe, wire.None{}); err == nil || other.calls.Load() != 0 {
 		t.Errorf("Me() = %v, the other place saw %d calls", err, other.calls.Load())
 	}
 }
@@ -190,10 +197,10 @@ func TestNextAddress(t *testing.T) {
 	n := start(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, `{}`) })
 	c := dial(t, n, dead, n.URL)
 	for range 2 {
-		if _, err := c.Me(t.Context()); err != nil {
+		if _, err := c.Call(t.Context(), signinapi.GetMe, wire.None{}); err != nil {
 			t.Fatal(err)
 		}
-		if _, err := c.Apply(t.Context(), ApplyRequest{}); err != nil {
+		if _, err := c.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{})); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -202,7 +209,7 @@ func TestNextAddress(t *testing.T) {
 	}
 	c.Close()
 	n.Close()
-	_, err := c.Apply(t.Context(), ApplyRequest{})
+	_, err := c.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{}))
 	u, ok := errors.AsType[*Unreachable](err)
 	if !ok || !errors.Is(err, ErrUnreachable) || u.Sent || !strings.Contains(err.Error(), dead) {
 		t.Errorf("error is %#v", err)
@@ -221,7 +228,7 @@ func TestWriteIsNotRepeated(t *testing.T) {
 	})
 	n := start(t, func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, `{}`) })
 	c := dial(t, cut, cut.URL, n.URL)
-	_, err := c.Apply(t.Context(), ApplyRequest{})
+	_, err := c.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{}))
 	u, ok := errors.AsType[*Unreachable](err)
 	if !ok || !u.Sent || !strings.Contains(err.Error(), "may or may not have been applied") || n.calls.Load() != 0 {
 		t.Errorf("error is %v, the other node saw %d calls", err, n.calls.Load())
@@ -239,7 +246,7 @@ func TestUnreachable(t *testing.T) {
 		"no TLS":         dial(t, nil, strings.Replace(clear.URL, "http:", "https:", 1)),
 	}
 	for name, c := range tests {
-		_, err := c.Apply(t.Context(), ApplyRequest{})
+		_, err := c.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{}))
 		u, ok := errors.AsType[*Unreachable](err)
 		if !ok || u.Sent || u.URL != c.URLs()[0] || strings.Contains(err.Error(), "sb_secret") {
 			t.Errorf("%s: %v", name, err)
@@ -248,12 +255,12 @@ func TestUnreachable(t *testing.T) {
 	if n.calls.Load() != 0 {
 		t.Error("a node that was not trusted was sent a request")
 	}
-	if _, err := tests["other CA"].Me(t.Context()); !errors.As(err, new(*tls.CertificateVerificationError)) {
+	if _, err := tests["other CA"].Call(t.Context(), signinapi.GetMe, wire.None{}); !errors.As(err, new(*tls.CertificateVerificationError)) {
 		t.Errorf("error is %v", err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
-	if _, err := dial(t, n, n.URL).Me(ctx); !errors.Is(err, context.Canceled) || errors.Is(err, ErrUnreachable) {
+	if _, err := dial(t, n, n.URL).Call(ctx, signinapi.GetMe, wire.None{}); !errors.Is(err, context.Canceled) || errors.Is(err, ErrUnreachable) {
 		t.Errorf("a canceled call gives %v", err)
 	}
 }
@@ -261,12 +268,12 @@ func TestUnreachable(t *testing.T) {
 func TestFiles(t *testing.T) {
 	t.Parallel()
 	for _, content := range []string{"", "text é", "\xff\x00\x01", "\x00"} {
-		f := NewFile([]byte(content))
+		f := api.NewFile([]byte(content))
 		raw, err := json.Marshal(f)
 		if err != nil {
 			t.Fatal(err)
 		}
-		var back File
+		var back api.File
 		if err := json.Unmarshal(raw, &back); err != nil || string(back.Bytes()) != content {
 			t.Errorf("%q came back as %q, %v", content, back.Bytes(), err)
 		}
@@ -288,8 +295,8 @@ func FuzzReadProblem(f *testing.F) {
 func TestFiguresAsCSV(t *testing.T) {
 	t.Parallel()
 	at := time.Date(2026, 3, 29, 1, 0, 0, 0, time.UTC)
-	r := FiguresRange{Scope: "outgoing", From: at, To: at.Add(time.Hour), Items: []RangeFigures{
-		{Name: "=HYPERLINK(\"x\")", Count: 3, P50MS: 0.25, Before: &RangeFigures{Count: 2}}, {Name: "a, \"b\""}, {Name: "-2+3"}, {Name: "@x"}, {Name: "erp"},
+	r := timeseriesapi.FiguresRange{Scope: "outgoing", From: at, To: at.Add(time.Hour), Items: []timeseriesapi.RangeFigures{
+		{Name: "=HYPERLINK(\"x\")", Count: 3, P50MS: 0.25, Before: &timeseriesapi.RangeFigures{Count: 2}}, {Name: "a, \"b\""}, {Name: "-2+3"}, {Name: "@x"}, {Name: "erp"},
 	}}
 	rows, err := csv.NewReader(bytes.NewReader(r.CSV())).ReadAll()
 	if err != nil || len(rows) != 6 {

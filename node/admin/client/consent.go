@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/consentapi"
@@ -19,7 +20,7 @@ func (c *Client) ConsentWithBrowser(ctx context.Context, security string, open f
 	}
 	defer func() { _ = listener.Close() }() // the server may have closed it
 	start := consentapi.ConsentStart{RedirectURI: redirectURI}
-	flow, err := Call(ctx, c, consentapi.StartConsent, wire.NameAndBody[consentapi.ConsentStart]{Name: security, Body: start})
+	flow, err := c.Call(ctx, consentapi.StartConsent, wire.WithNameAndBody(security, start))
 	if err != nil {
 		return err
 	}
@@ -29,14 +30,14 @@ func (c *Client) ConsentWithBrowser(ctx context.Context, security string, open f
 	receiver := newRedirectReceiver(flow)
 	defer receiver.serve(ctx, listener)()
 	response, err := receiver.await(ctx, flow.URL, open)
-	if late, ok := errors.AsType[*Problem](err); ok && late.Code == CodeTimeout {
+	if late, ok := errors.AsType[*api.Problem](err); ok && late.Code == api.CodeTimeout {
 		late.Diagnosis = base.NewCause(base.CauseConsentExpired, "security", security)
 	}
 	if err != nil {
 		return err
 	}
 	finish := consentapi.ConsentFinish{Flow: flow.Flow, Response: response}
-	if _, err := Call(ctx, c, consentapi.FinishConsent, wire.NameAndBody[consentapi.ConsentFinish]{Name: security, Body: finish}); err != nil {
+	if _, err := c.Call(ctx, consentapi.FinishConsent, wire.WithNameAndBody(security, finish)); err != nil {
 		return err
 	}
 	receiver.success = "Signalbox has received your consent."

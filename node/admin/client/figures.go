@@ -5,45 +5,32 @@ import (
 	"net/url"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire/timeseriesapi"
 )
 
-// FiguresQuery is an alias for [api.FiguresQuery].
-type FiguresQuery = api.FiguresQuery
-
-// FiguresRange is an alias for [api.FiguresRange].
-type FiguresRange = api.FiguresRange
-
-// RangeFigures is an alias for [api.RangeFigures].
-type RangeFigures = api.RangeFigures
-
-// FiguresPoint is an alias for [api.FiguresPoint].
-type FiguresPoint = api.FiguresPoint
-
 // Figures returns what was counted in a length of time, on all nodes together.
-func (c *Client) Figures(ctx context.Context, q FiguresQuery) (FiguresRange, error) {
-	req, err := requestFor(timeseriesapi.Figures, figuresInput(q))
+func (c *Client) Figures(ctx context.Context, q timeseriesapi.FiguresQuery) (timeseriesapi.FiguresRange, error) {
+	req, err := requestFor(timeseriesapi.GetFigures, figuresInput(q))
 	if err != nil {
-		return FiguresRange{}, err
+		return timeseriesapi.FiguresRange{}, err
 	}
 	retainOffsets(req.query, q)
-	var out FiguresRange
+	var out timeseriesapi.FiguresRange
 	err = c.call(ctx, req, &out)
 	return out, err
 }
 
 // FiguresTable returns the same as CSV.
-func (c *Client) FiguresTable(ctx context.Context, q FiguresQuery) ([]byte, error) {
+func (c *Client) FiguresTable(ctx context.Context, q timeseriesapi.FiguresQuery) ([]byte, error) {
 	return c.figuresTable(ctx, q, false)
 }
 
 // RawFiguresTable is FiguresTable without the apostrophe before names that look like formulas.
-func (c *Client) RawFiguresTable(ctx context.Context, q FiguresQuery) ([]byte, error) {
+func (c *Client) RawFiguresTable(ctx context.Context, q timeseriesapi.FiguresQuery) ([]byte, error) {
 	return c.figuresTable(ctx, q, true)
 }
 
-func (c *Client) figuresTable(ctx context.Context, q FiguresQuery, raw bool) ([]byte, error) {
+func (c *Client) figuresTable(ctx context.Context, q timeseriesapi.FiguresQuery, raw bool) ([]byte, error) {
 	req, err := requestFor(timeseriesapi.FiguresTable, timeseriesapi.TableInput{Input: figuresInput(q), Raw: raw})
 	if err != nil {
 		return nil, err
@@ -53,7 +40,7 @@ func (c *Client) figuresTable(ctx context.Context, q FiguresQuery, raw bool) ([]
 	return table, err
 }
 
-func figuresInput(q FiguresQuery) timeseriesapi.Input {
+func figuresInput(q timeseriesapi.FiguresQuery) timeseriesapi.Input {
 	return timeseriesapi.Input{
 		Scope:   q.Scope,
 		Name:    q.Name,
@@ -67,7 +54,7 @@ func figuresInput(q FiguresQuery) timeseriesapi.Input {
 }
 
 // retainOffsets sends the period in its own time zone instead of UTC, because the response repeats it.
-func retainOffsets(query url.Values, q FiguresQuery) {
+func retainOffsets(query url.Values, q timeseriesapi.FiguresQuery) {
 	for name, at := range map[string]time.Time{"from": q.From, "to": q.To} {
 		if !at.IsZero() {
 			query.Set(name, at.Format(time.RFC3339Nano))

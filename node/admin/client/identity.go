@@ -10,77 +10,55 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb/backoff"
 )
 
-// IdentityProvider is an alias for [api.IdentityProvider].
-type IdentityProvider = api.IdentityProvider
-
-// StartOIDC is an alias for [api.StartOIDC].
-type StartOIDC = api.StartOIDC
-
-// OIDCFlow is an alias for [api.OIDCFlow].
-type OIDCFlow = api.OIDCFlow
-
-// FinishOIDC is an alias for [api.FinishOIDC].
-type FinishOIDC = api.FinishOIDC
-
-// OIDCCallback is the path of every redirect URI.
-const OIDCCallback = api.OIDCCallback
-
-// IdentityProviders lists the providers that users can sign in with. It needs no token.
-func (c *Client) IdentityProviders(ctx context.Context) ([]IdentityProvider, error) {
-	return items(Call(ctx, c, signinapi.ListIdentityProviders, wire.None{}))
-}
-
 // StartOIDC starts a sign-in with OpenID Connect. It needs no token.
-func (c *Client) StartOIDC(ctx context.Context, in StartOIDC) (OIDCFlow, error) {
-	flow, err := Call(ctx, c, signinapi.StartOIDC, wire.Body[StartOIDC]{Body: in})
+func (c *Client) StartOIDC(ctx context.Context, in base.StartOIDC) (base.OIDCFlow, error) {
+	flow, err := c.Call(ctx, signinapi.StartOIDC, wire.WithBody(in))
 	if err != nil {
-		return OIDCFlow{}, err
+		return base.OIDCFlow{}, err
 	}
 	if err := checkFlowURL(flow); err != nil {
-		return OIDCFlow{}, err
+		return base.OIDCFlow{}, err
 	}
 	return flow, nil
 }
 
 // checkFlowURL requires a web address, because callers open it.
-func checkFlowURL(flow OIDCFlow) error {
+func checkFlowURL(flow base.OIDCFlow) error {
 	if u, err := url.Parse(flow.URL); err != nil || u.Scheme != "https" && u.Scheme != "http" {
 		return fmt.Errorf("the cluster returned the sign-in address %.100q, which is not a web address", flow.URL)
 	}
 	return nil
 }
 
-// FinishOIDC completes a sign-in with OpenID Connect. It needs no token.
-func (c *Client) FinishOIDC(ctx context.Context, in FinishOIDC) (Me, error) {
-	return Call(ctx, c, signinapi.FinishOIDC, wire.Body[FinishOIDC]{Body: in})
-}
-
 // SignInWithDevice returns a token through the device flow. It calls show once, with the address and the code for
 // the user, and blocks until the user has confirmed or the code has expired.
-func (c *Client) SignInWithDevice(ctx context.Context, identity string, show func(OIDCFlow)) (Me, error) {
-	flow, err := c.StartOIDC(ctx, StartOIDC{Identity: identity, Device: true})
+func (c *Client) SignInWithDevice(ctx context.Context, identity string, show func(base.OIDCFlow)) (signinapi.Me, error) {
+	flow, err := c.StartOIDC(ctx, base.StartOIDC{Identity: identity, Device: true})
 	if err != nil {
-		return Me{}, err
+		return signinapi.Me{}, err
 	}
 	show(flow)
-	return pollDevice(ctx, flow, func() (Me, error) { return c.FinishOIDC(ctx, FinishOIDC{Flow: flow.Flow, Token: true}) })
+	return pollDevice(ctx, flow, func() (signinapi.Me, error) {
+		return c.Call(ctx, signinapi.FinishOIDCOp, wire.WithBody(signinapi.FinishOIDC{Flow: flow.Flow, Token: true}))
+	})
 }
 
 // pollDevice repeats finish while the device flow is waiting for the user.
-func pollDevice[T any](ctx context.Context, flow OIDCFlow, finish func() (T, error)) (T, error) {
+func pollDevice[T any](ctx context.Context, flow base.OIDCFlow, finish func() (T, error)) (T, error) {
 	interval := time.Duration(max(flow.IntervalSeconds, 1)) * time.Second
 	for {
 		result, err := finish()
-		p, ok := errors.AsType[*Problem](err)
-		if !ok || p.Code != api.CodePending && p.Code != api.CodeSlowDown {
+		p, ok := errors.AsType[*api.Problem](err)
+		if !ok || p.Code != signinapi.CodePending && p.Code != signinapi.CodeSlowDown {
 			return result, err
 		}
-		if p.Code == api.CodeSlowDown {
+		if p.Code == signinapi.CodeSlowDown {
 			interval += 5 * time.Second
 		}
 		if !backoff.Sleep(ctx, interval) {
@@ -99,23 +77,23 @@ const (
 // SignInWithBrowser returns a token through the code flow with a loopback redirect (RFC 8252). It calls open once,
 // with the address for the browser, and blocks until the provider redirects the browser, for at most 10 minutes.
 // A renewal secret asks for a renewable token.
-func (c *Client) SignInWithBrowser(ctx context.Context, identity, renewal string, open func(url string) error) (Me, error) {
+func (c *Client) SignInWithBrowser(ctx context.Context, identity, renewal string, open func(url string) error) (signinapi.Me, error) {
 	listener, redirectURI, err := listenForRedirect(ctx)
 	if err != nil {
-		return Me{}, err
+		return signinapi.Me{}, err
 	}
 	defer func() { _ = listener.Close() }() // the server may have closed it
-	flow, err := c.StartOIDC(ctx, StartOIDC{Identity: identity, RedirectURI: redirectURI, Renewable: renewal != ""})
+	flow, err := c.StartOIDC(ctx, base.StartOIDC{Identity: identity, RedirectURI: redirectURI, Renewable: renewal != ""})
 	if err != nil {
-		return Me{}, err
+		return signinapi.Me{}, err
 	}
 	receiver := newRedirectReceiver(flow)
 	defer receiver.serve(ctx, listener)()
 	response, err := receiver.await(ctx, flow.URL, open)
 	if err != nil {
-		return Me{}, err
+		return signinapi.Me{}, err
 	}
-	me, err := c.FinishOIDC(ctx, FinishOIDC{Flow: flow.Flow, Response: response, Token: true, Renewal: renewal})
+	me, err := c.Call(ctx, signinapi.FinishOIDCOp, wire.WithBody(signinapi.FinishOIDC{Flow: flow.Flow, Response: response, Token: true, Renewal: renewal}))
 	if err == nil {
 		receiver.success = "You are signed in to Signalbox."
 	}
@@ -130,7 +108,7 @@ func listenForRedirect(ctx context.Context) (listener net.Listener, redirectURI 
 	if err != nil {
 		return nil, "", fmt.Errorf("listen for the provider's redirect: %w", err)
 	}
-	return listener, "http://" + listener.Addr().String() + OIDCCallback, nil
+	return listener, "http://" + listener.Addr().String() + base.OIDCCallback, nil
 }
 
 // redirectReceiver accepts the provider's redirect and tells the browser the result.
@@ -141,7 +119,7 @@ type redirectReceiver struct {
 	success   string        // the text for the browser; empty after a failure
 }
 
-func newRedirectReceiver(flow OIDCFlow) *redirectReceiver {
+func newRedirectReceiver(flow base.OIDCFlow) *redirectReceiver {
 	return &redirectReceiver{state: flow.State, responses: make(chan string, 1), done: make(chan struct{})}
 }
 
@@ -154,8 +132,8 @@ func (rr *redirectReceiver) await(ctx context.Context, address string, open func
 	case response := <-rr.responses:
 		return response, nil
 	case <-time.After(browserTime):
-		return "", &Problem{
-			Status: http.StatusGatewayTimeout, Code: CodeTimeout, Detail: "the sign-in was not completed in the browser within 10 minutes; start it again",
+		return "", &api.Problem{
+			Status: http.StatusGatewayTimeout, Code: api.CodeTimeout, Detail: "the sign-in was not completed in the browser within 10 minutes; start it again",
 		}
 	case <-ctx.Done():
 		return "", context.Cause(ctx)
@@ -184,7 +162,7 @@ func (rr *redirectReceiver) serve(ctx context.Context, listener net.Listener) (s
 func (rr *redirectReceiver) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
-	if r.URL.Path != OIDCCallback || r.URL.Query().Get("state") != rr.state {
+	if r.URL.Path != base.OIDCCallback || r.URL.Query().Get("state") != rr.state {
 		http.Error(w, "This response does not belong to the current Signalbox sign-in. Start the sign-in again.", http.StatusBadRequest)
 		return
 	}

@@ -13,7 +13,7 @@ import (
 // NotUpgraded says that a node lacks an operation, because its release is older than the client's.
 type NotUpgraded struct {
 	Host    string
-	Problem *Problem // the node's response
+	Problem *api.Problem // the node's response
 }
 
 // Error names the node.

@@ -41,7 +41,7 @@ func TestOnlyAnOlderNodeWithoutTheRouteIsNotUpgraded(t *testing.T) {
 		if _, got := errors.AsType[*NotUpgraded](err); got != tc.want {
 			t.Errorf("%s: got %v; want NotUpgraded: %t", name, err, tc.want)
 		}
-		if p, ok := errors.AsType[*Problem](err); !ok || p.Status != tc.status {
+		if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != tc.status {
 			t.Errorf("%s: got %#v, want the node's problem", name, err)
 		}
 	}

@@ -8,40 +8,21 @@ import (
 	"fmt"
 	"net/http"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/placementapi"
-	"signalbox.internal/odb"
 )
-
-// CopyODB is an alias for [api.CopyODB].
-type CopyODB = api.CopyODB
-
-// CopyStep is an alias for [api.CopyStep].
-type CopyStep = api.CopyStep
-
-// CopiedODB is an alias for [api.CopiedODB].
-type CopiedODB = api.CopiedODB
-
-// TableSum is an alias for [api.TableSum].
-type TableSum = api.TableSum
-
-// CheckODB has the ODB checked, as the node that answers reaches it.
-func (c *Client) CheckODB(ctx context.Context) (odb.CheckReport, error) {
-	return Call(ctx, c, placementapi.CheckODB, wire.None{})
-}
 
 // CopyODB moves the ODB to another database while the cluster runs; progress is
 // told of each step and may be nil. When ctx ends before the switch, nothing is
 // moved.
-func (c *Client) CopyODB(ctx context.Context, to string, progress func(CopyStep)) (CopiedODB, error) {
-	req, err := requestFor(placementapi.CopyODB, wire.Body[CopyODB]{Body: CopyODB{To: to}})
+func (c *Client) CopyODB(ctx context.Context, to string, progress func(placementapi.CopyStep)) (placementapi.CopiedODB, error) {
+	req, err := requestFor(placementapi.CopyODBOp, wire.WithBody(placementapi.CopyODB{To: to}))
 	if err != nil {
-		return CopiedODB{}, err
+		return placementapi.CopiedODB{}, err
 	}
 	resp, err := c.send(ctx, req)
 	if err != nil {
-		return CopiedODB{}, err
+		return placementapi.CopiedODB{}, err
 	}
 	defer resp.Body.Close()
 	lines := bufio.NewScanner(http.MaxBytesReader(nil, resp.Body, MaxAnswer))
@@ -51,16 +32,16 @@ func (c *Client) CopyODB(ctx context.Context, to string, progress func(CopyStep)
 		for lines.Scan() {
 			text = append(append(text, lines.Bytes()...), '\n')
 		}
-		return CopiedODB{}, readProblem(resp, text)
+		return placementapi.CopiedODB{}, readProblem(resp, text)
 	}
 	for lines.Scan() {
-		var step CopyStep
+		var step placementapi.CopyStep
 		if err := json.Unmarshal(lines.Bytes(), &step); err != nil {
-			return CopiedODB{}, fmt.Errorf("read response to %s %s: %w", req.method, req.path, err)
+			return placementapi.CopiedODB{}, fmt.Errorf("read response to %s %s: %w", req.method, req.path, err)
 		}
 		switch {
 		case step.Problem != nil:
-			return CopiedODB{}, step.Problem
+			return placementapi.CopiedODB{}, step.Problem
 		case step.Done != nil:
 			return *step.Done, nil
 		case progress != nil:
@@ -68,11 +49,11 @@ func (c *Client) CopyODB(ctx context.Context, to string, progress func(CopyStep)
 		}
 	}
 	if ctx.Err() != nil {
-		return CopiedODB{}, fmt.Errorf("%s %s: %w", req.method, req.path, context.Cause(ctx))
+		return placementapi.CopiedODB{}, fmt.Errorf("%s %s: %w", req.method, req.path, context.Cause(ctx))
 	}
 	err = lines.Err()
 	if err == nil {
 		err = errors.New("the response ended before the copy completed")
 	}
-	return CopiedODB{}, &Unreachable{URL: resp.Request.URL.Scheme + "://" + resp.Request.URL.Host, Sent: true, Err: err}
+	return placementapi.CopiedODB{}, &Unreachable{URL: resp.Request.URL.Scheme + "://" + resp.Request.URL.Host, Sent: true, Err: err}
 }

@@ -11,18 +11,36 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 )
 
-// Call performs an operation of node/wire. A rejection is a [*Problem]. The operations can change
-// in any release, so programs outside this project use the methods of [Client].
-func Call[In, Out any](ctx context.Context, c *Client, op wire.Op[In, Out], in In) (Out, error) {
+// Call performs an operation of node/wire. A rejection is an [*api.Problem].
+func (c *Client) Call[In, Out any](ctx context.Context, op wire.Op[In, Out], in In) (Out, error) {
 	var out Out
 	err := c.perform(ctx, wire.Spec(op), reflect.ValueOf(&in).Elem(), &out)
 	return out, err
 }
 
-// perform is the part of [Call] that is not generic, so that the binary has one copy instead of one per operation.
+// Do is [Client.Call] for a caller that does not need the response.
+func (c *Client) Do[In, Out any](ctx context.Context, op wire.Op[In, Out], in In) error {
+	_, err := c.Call(ctx, op, in)
+	return err
+}
+
+// List is [Client.Call] for a list that has no further pages. It returns the items.
+func (c *Client) List[In, Item any](ctx context.Context, op wire.Op[In, api.List[Item]], in In) ([]Item, error) {
+	list, err := c.Call(ctx, op, in)
+	return list.Items, err
+}
+
+// Fetch is [Client.Call] for a response that is a file. It returns the content.
+func (c *Client) Fetch[In any](ctx context.Context, op wire.Op[In, wire.Raw], in In) ([]byte, error) {
+	file, err := c.Call(ctx, op, in)
+	return file.Body, err
+}
+
+// perform is the part of [Client.Call] that is not generic, so that the binary has one copy instead of one per operation.
 func (c *Client) perform(ctx context.Context, op wire.Spec, in reflect.Value, out any) error {
 	req, err := encodeRequest(op, in)
 	if err != nil {
@@ -41,13 +59,7 @@ func (c *Client) perform(ctx context.Context, op wire.Spec, in reflect.Value, ou
 	return err
 }
 
-// items returns the items of a list that has no further pages.
-func items[T any](list List[T], err error) ([]T, error) { return list.Items, err }
-
-// noResult drops the response of an operation.
-func noResult[Out any](_ Out, err error) error { return err }
-
-// requestFor encodes an input. Methods that read headers or a stream use it instead of [Call].
+// requestFor encodes an input. Methods that read headers or a stream use it instead of [Client.Call].
 func requestFor[In, Out any](op wire.Op[In, Out], in In) (request, error) {
 	return encodeRequest(wire.Spec(op), reflect.ValueOf(&in).Elem())
 }
@@ -57,7 +69,7 @@ func encodeRequest(op wire.Spec, in reflect.Value) (request, error) {
 	if err != nil {
 		return request{}, fmt.Errorf("operation %s: %w", op.ID, err)
 	}
-	req := request{method: op.Method, path: Prefix + op.Path, query: url.Values{}, header: http.Header{}}
+	req := request{method: op.Method, path: api.Prefix + op.Path, query: url.Values{}, header: http.Header{}}
 	if op.Method == http.MethodPost {
 		req.body = []byte("{}")
 	}

@@ -8,36 +8,13 @@ import (
 	"strconv"
 	"time"
 
-	"signalbox.internal/node/api"
-)
-
-// SetupAction is an alias for [api.SetupAction].
-type SetupAction = api.SetupAction
-
-// SetupHost is an alias for [api.SetupHost].
-type SetupHost = api.SetupHost
-
-// SetupProgress is an alias for [api.SetupProgress].
-type SetupProgress = api.SetupProgress
-
-// Setup is an alias for [api.Setup].
-type Setup = api.Setup
-
-// SetupResult is an alias for [api.SetupResult].
-type SetupResult = api.SetupResult
-
-// These constants are documented in package [api].
-const (
-	SetupInit     = api.SetupInit
-	SetupJoin     = api.SetupJoin
-	SetupRestore  = api.SetupRestore
-	MaxSetupChunk = api.MaxSetupChunk
+	"signalbox.internal/node/wire/hostapi"
 )
 
 // SetupHost describes a host that is waiting for setup. For this and the other setup
 // calls, the client's token is the code of the [SetupLink].
-func (c *Client) SetupHost(ctx context.Context) (SetupHost, error) {
-	var out SetupHost
+func (c *Client) SetupHost(ctx context.Context) (hostapi.SetupHost, error) {
+	var out hostapi.SetupHost
 	err := c.get(ctx, path("setup"), nil, &out)
 	return out, err
 }
@@ -51,8 +28,8 @@ func (c *Client) UploadSetupBackup(ctx context.Context, offset int64, chunk []by
 
 // Setup turns a waiting host into a node and blocks until its data directory is complete.
 // If it fails or is canceled, the host continues to wait.
-func (c *Client) Setup(ctx context.Context, in Setup) (SetupResult, error) {
-	var out SetupResult
+func (c *Client) Setup(ctx context.Context, in hostapi.Setup) (hostapi.SetupResult, error) {
+	var out hostapi.SetupResult
 	err := c.post(ctx, path("setup"), in, &out)
 	return out, err
 }

@@ -11,7 +11,8 @@ import (
 
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/frontend/page"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/problem"
 )
@@ -68,11 +69,11 @@ func (c *Console) Close() { c.once.Do(func() { close(c.closed) }) }
 func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	path := r.URL.Path
 	switch {
-	case path == client.Prefix || strings.HasPrefix(path, client.Prefix+"/"):
+	case path == adminapi.Prefix || strings.HasPrefix(path, adminapi.Prefix+"/"):
 		c.cfg.API.ServeHTTP(w, r)
 	case strings.HasPrefix(path, "/api/"):
 		c.serveAPI(w, r)
-	case path == client.OIDCCallback && r.Method == http.MethodGet:
+	case path == base.OIDCCallback && r.Method == http.MethodGet:
 		c.receiveRedirect(w, r)
 	case (r.Method == http.MethodGet || r.Method == http.MethodHead) && c.files.has(path):
 		c.files.serve(w, r)
@@ -90,7 +91,7 @@ func (c *Console) serveAPI(w http.ResponseWriter, r *http.Request) {
 	h.Set("Referrer-Policy", "no-referrer")
 	h.Set("Cross-Origin-Resource-Policy", "same-origin")
 	if !page.Own(r, "https://"+r.Host) {
-		problem.Write(w, r, problem.Doc{Status: http.StatusForbidden, Code: client.CodeForbidden, Detail: "cross-site requests to the node are not allowed"})
+		problem.Write(w, r, problem.Doc{Status: http.StatusForbidden, Code: adminapi.CodeForbidden, Detail: "cross-site requests to the node are not allowed"})
 		return
 	}
 	r = access.FromOwnPage(r)
@@ -110,10 +111,10 @@ func (c *Console) pass(w http.ResponseWriter, r *http.Request, path string) {
 		return
 	}
 	r2 := r.WithContext(r.Context())
-	r2.URL = &url.URL{RawPath: client.Prefix + path, RawQuery: r.URL.RawQuery}
+	r2.URL = &url.URL{RawPath: adminapi.Prefix + path, RawQuery: r.URL.RawQuery}
 	var err error
 	if r2.URL.Path, err = url.PathUnescape(r2.URL.RawPath); err != nil {
-		problem.Write(w, r, problem.Doc{Status: http.StatusBadRequest, Code: client.CodeBadRequest, Detail: "not an admin API path"})
+		problem.Write(w, r, problem.Doc{Status: http.StatusBadRequest, Code: adminapi.CodeBadRequest, Detail: "not an admin API path"})
 		return
 	}
 	c.cfg.API.ServeHTTP(w, r2)

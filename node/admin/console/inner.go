@@ -8,7 +8,7 @@ import (
 	"net/http"
 	"net/url"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // apiAnswer is what the admin API answered a call in process.
@@ -43,7 +43,7 @@ func (s *apiAnswer) read(into any) bool {
 
 // detail is why the answer is not good, in words.
 func (s *apiAnswer) detail() string {
-	var p client.Problem
+	var p api.Problem
 	if json.Unmarshal(s.body.Bytes(), &p) != nil {
 		return ""
 	}
@@ -79,7 +79,7 @@ type target struct {
 func (c *Console) ask(ctx context.Context, r *http.Request, t target) *apiAnswer {
 	out := &apiAnswer{header: http.Header{}}
 	in := r.Clone(ctx)
-	in.Method, in.URL = t.method, &url.URL{Path: client.Prefix + t.path, RawQuery: t.query.Encode()}
+	in.Method, in.URL = t.method, &url.URL{Path: api.Prefix + t.path, RawQuery: t.query.Encode()}
 	in.Body, in.ContentLength = http.NoBody, 0
 	in.Header.Del("Content-Type")
 	if t.body != nil {

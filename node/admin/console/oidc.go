@@ -6,11 +6,13 @@ import (
 
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/frontend/page"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/platform/oauth"
 	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 // flowCookie holds a started OpenID Connect sign-in, which only this browser can therefore finish.
@@ -27,7 +29,7 @@ func (c *Console) signInOIDC(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if in.Test || in.Security != "" {
-		problem.Write(w, r, problem.Doc{Status: http.StatusBadRequest, Code: client.CodeBadRequest, Detail: "the web console tests a sign-in and gives consent through the admin API"})
+		problem.Write(w, r, problem.Doc{Status: http.StatusBadRequest, Code: adminapi.CodeBadRequest, Detail: "the web console tests a sign-in and gives consent through the admin API"})
 		return
 	}
 	if in.Response == "" {
@@ -38,13 +40,13 @@ func (c *Console) signInOIDC(w http.ResponseWriter, r *http.Request) {
 	cookie, err := r.Cookie(cleared.Name)
 	if err != nil {
 		problem.Write(w, r, problem.Doc{
-			Status: http.StatusBadRequest, Code: client.CodeBadRequest, Detail: "this browser has not started a sign-in in the last 10 minutes; start it again",
+			Status: http.StatusBadRequest, Code: adminapi.CodeBadRequest, Detail: "this browser has not started a sign-in in the last 10 minutes; start it again",
 		})
 		return
 	}
 	http.SetCookie(w, cleared)
 	got := c.ask(r.Context(), r, target{
-		method: http.MethodPost, path: "/session/oidc/finish", body: client.FinishOIDC{Flow: cookie.Value, Response: in.Response},
+		method: http.MethodPost, path: "/session/oidc/finish", body: signinapi.FinishOIDC{Flow: cookie.Value, Response: in.Response},
 	})
 	if !got.good() {
 		got.send(w)
@@ -56,9 +58,9 @@ func (c *Console) signInOIDC(w http.ResponseWriter, r *http.Request) {
 
 func (c *Console) startOIDC(w http.ResponseWriter, r *http.Request, provider string) {
 	got := c.ask(r.Context(), r, target{
-		method: http.MethodPost, path: "/session/oidc/start", body: client.StartOIDC{Identity: provider, RedirectURI: "https://" + r.Host + client.OIDCCallback},
+		method: http.MethodPost, path: "/session/oidc/start", body: base.StartOIDC{Identity: provider, RedirectURI: "https://" + r.Host + base.OIDCCallback},
 	})
-	var flow client.OIDCFlow
+	var flow base.OIDCFlow
 	if !got.read(&flow) {
 		got.send(w)
 		return

@@ -8,8 +8,9 @@ import (
 	"net/url"
 
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 // maxBody is the largest body of a call that is not passed on.
@@ -21,7 +22,7 @@ func (c *Console) routes() *http.ServeMux {
 	mux.HandleFunc("GET /api/app", c.app)
 	mux.HandleFunc("GET /api/events", c.events)
 	mux.HandleFunc("GET /api/clusters", func(w http.ResponseWriter, r *http.Request) {
-		answer(w, client.List[api.Cluster]{Items: []api.Cluster{c.show(r)}})
+		answer(w, adminapi.List[api.Cluster]{Items: []api.Cluster{c.show(r)}})
 	})
 	mux.HandleFunc("GET "+one, func(w http.ResponseWriter, r *http.Request) { answer(w, c.show(r)) })
 	mux.HandleFunc("POST "+one+"/sign-in", c.signIn)
@@ -29,7 +30,7 @@ func (c *Console) routes() *http.ServeMux {
 	mux.HandleFunc("POST "+one+"/sign-out", c.signOut)
 	mux.HandleFunc("POST "+one+"/claim", c.claim)
 	mux.HandleFunc("/api/", func(w http.ResponseWriter, r *http.Request) {
-		problem.Write(w, r, problem.Doc{Status: http.StatusNotFound, Code: client.CodeNotFound, Detail: "path not found, or method not allowed"})
+		problem.Write(w, r, problem.Doc{Status: http.StatusNotFound, Code: adminapi.CodeNotFound, Detail: "path not found, or method not allowed"})
 	})
 	return mux
 }
@@ -46,16 +47,16 @@ func read(w http.ResponseWriter, r *http.Request, into any) bool {
 		return false
 	}
 	if kind, _, err := mime.ParseMediaType(r.Header.Get("Content-Type")); err != nil || kind != "application/json" {
-		return refuse(http.StatusUnsupportedMediaType, client.CodeMediaType, "the request body must be application/json")
+		return refuse(http.StatusUnsupportedMediaType, adminapi.CodeMediaType, "the request body must be application/json")
 	}
 	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxBody))
 	d.DisallowUnknownFields()
 	err := d.Decode(into)
 	if _, large := errors.AsType[*http.MaxBytesError](err); large {
-		return refuse(http.StatusRequestEntityTooLarge, client.CodeTooLarge, "the request body is too large")
+		return refuse(http.StatusRequestEntityTooLarge, adminapi.CodeTooLarge, "the request body is too large")
 	}
 	if err != nil || d.More() {
-		return refuse(http.StatusBadRequest, client.CodeBadRequest, "invalid request body")
+		return refuse(http.StatusBadRequest, adminapi.CodeBadRequest, "invalid request body")
 	}
 	return true
 }
@@ -76,13 +77,13 @@ func (c *Console) signIn(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	c.enter(w, r, c.ask(r.Context(), r, target{
-		method: http.MethodPost, path: "/session", body: client.SignIn{Account: in.Account, Password: in.Password, Code: in.Code, Ticket: in.Ticket, Bearer: in.Token, Identity: in.Identity},
+		method: http.MethodPost, path: "/session", body: signinapi.SignIn{Account: in.Account, Password: in.Password, Code: in.Code, Ticket: in.Ticket, Bearer: in.Token, Identity: in.Identity},
 	}))
 }
 
 // claim makes the first administrator and opens its session.
 func (c *Console) claim(w http.ResponseWriter, r *http.Request) {
-	var in client.Claim
+	var in signinapi.Claim
 	if !read(w, r, &in) {
 		return
 	}

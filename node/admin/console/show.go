@@ -8,9 +8,12 @@ import (
 	"time"
 
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/signinapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 const (
@@ -21,13 +24,13 @@ const (
 )
 
 // signedIn returns who the browser has signed in as.
-func (c *Console) signedIn(r *http.Request) (client.Me, bool) {
+func (c *Console) signedIn(r *http.Request) (signinapi.Me, bool) {
 	me, _, ok := c.session(r)
 	return me, ok
 }
 
 // session is who, or why the session has ended; both empty: there was none.
-func (c *Console) session(r *http.Request) (me client.Me, ended string, ok bool) {
+func (c *Console) session(r *http.Request) (me signinapi.Me, ended string, ok bool) {
 	if _, err := r.Cookie(access.ConsoleCookie(r)); err != nil {
 		return me, "", false
 	}
@@ -67,8 +70,8 @@ func (c *Console) clusterStatus(r *http.Request, now time.Time) *api.Known {
 	wg.Go(func() { status = c.ask(ctx, r, target{method: http.MethodGet, path: "/status"}) })
 	wg.Go(func() { nodes = c.ask(ctx, r, target{method: http.MethodGet, path: "/nodes"}) })
 	wg.Wait()
-	out := &api.Known{At: now, Nodes: []client.Node{}}
-	var list client.List[client.Node]
+	out := &api.Known{At: now, Nodes: []nodeapi.Node{}}
+	var list adminapi.List[nodeapi.Node]
 	if !status.read(&out.Status) {
 		return nil
 	}
@@ -120,14 +123,14 @@ func (c *Console) events(w http.ResponseWriter, r *http.Request) {
 
 // await asks for what happened after a cursor until there is something. It asks anew
 // every few seconds, so that a session that was ended elsewhere is refused soon.
-func (c *Console) await(ctx context.Context, r *http.Request, cursor string) (client.Events, *apiAnswer) {
+func (c *Console) await(ctx context.Context, r *http.Request, cursor string) (statusapi.Events, *apiAnswer) {
 	for first := cursor; ; {
 		turn, done := context.WithTimeout(ctx, lookAgain)
 		got := c.ask(turn, r, target{method: http.MethodGet, path: "/events", query: url.Values{"after": {cursor}}})
 		done()
-		var events client.Events
+		var events statusapi.Events
 		if !got.read(&events) {
-			return client.Events{}, got
+			return statusapi.Events{}, got
 		}
 		if first == "" || events.Reset || len(events.Events) > 0 || ctx.Err() != nil {
 			return events, nil
@@ -147,7 +150,7 @@ func (c *Console) strange(w http.ResponseWriter, r *http.Request, cursor string)
 		case c.waiting <- struct{}{}:
 			defer func() { <-c.waiting }()
 		default:
-			problem.Write(w, r, problem.Doc{Status: http.StatusServiceUnavailable, Code: client.CodeUnavailable, Detail: "too many browsers are waiting for a sign-in", RetryAfter: 5 * time.Second})
+			problem.Write(w, r, problem.Doc{Status: http.StatusServiceUnavailable, Code: adminapi.CodeUnavailable, Detail: "too many browsers are waiting for a sign-in", RetryAfter: 5 * time.Second})
 			return
 		}
 		select {

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -73,7 +73,7 @@ func (m *merger) readAnswers() {
 func (m *merger) isSelected(p *pair) bool { return len(m.selected) == 0 || m.selected[p.key()] }
 
 // answerTo returns the most specific answer to an item, which may be named by any field of its unit.
-func (m *merger) answerTo(p *pair, item api.MergeItem, u unit) string {
+func (m *merger) answerTo(p *pair, item promotionapi.MergeItem, u unit) string {
 	if len(m.answers) == 0 {
 		return ""
 	}
@@ -91,28 +91,28 @@ func (m *merger) answerTo(p *pair, item api.MergeItem, u unit) string {
 		}
 	}
 	// Settling a conflict must not also copy the source's address or end a subscription.
-	if answer := m.answers[p.key()]; answer != "" && (answer != take || item.Cause != api.CauseSite) {
+	if answer := m.answers[p.key()]; answer != "" && (answer != take || item.Cause != promotionapi.CauseSite) {
 		return answer
 	}
-	if answer := m.answers[allConflicts]; item.Action == api.MergeConflict && (answer != take || item.Cause != api.CauseSubscription) {
+	if answer := m.answers[allConflicts]; item.Action == promotionapi.MergeConflict && (answer != take || item.Cause != promotionapi.CauseSubscription) {
 		return answer
 	}
 	return ""
 }
 
 // decide completes an item, applies its answer and adds it to the plan.
-func (m *merger) decide(p *pair, item api.MergeItem, u unit) api.MergeItem {
+func (m *merger) decide(p *pair, item promotionapi.MergeItem, u unit) promotionapi.MergeItem {
 	switch item.Answer = m.answerTo(p, item, u); item.Answer {
 	case take:
-		item.Action = api.MergeCopy
+		item.Action = promotionapi.MergeCopy
 	case keep, skip:
-		item.Action = api.MergeRetain
+		item.Action = promotionapi.MergeRetain
 	}
 	p.add(item)
 	return item
 }
 
-func (p *pair) add(item api.MergeItem) {
+func (p *pair) add(item promotionapi.MergeItem) {
 	item.ID, item.Kind, item.Name = p.key(), p.kind, p.label
 	if item.Field != "" {
 		item.ID += "/" + item.Field
@@ -125,9 +125,9 @@ func (p *pair) add(item api.MergeItem) {
 
 // isSettled reports whether the origin advances to the source's value, so that the next merge
 // does not offer it again.
-func isSettled(item api.MergeItem) bool {
+func isSettled(item promotionapi.MergeItem) bool {
 	if item.Answer != "" {
 		return item.Answer != skip
 	}
-	return item.Action == api.MergeCopy || item.Cause == api.CauseTarget || item.Cause == api.CauseSite
+	return item.Action == promotionapi.MergeCopy || item.Cause == promotionapi.CauseTarget || item.Cause == promotionapi.CauseSite
 }

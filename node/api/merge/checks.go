@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -29,7 +29,7 @@ func (m *merger) checkAge() {
 		}
 	}
 	if received != 0 {
-		m.addSourceConflict(api.MergeItem{Source: encode(given), Target: encode(received), Related: outdated})
+		m.addSourceConflict(promotionapi.MergeItem{Source: encode(given), Target: encode(received), Related: outdated})
 	}
 }
 
@@ -69,7 +69,7 @@ func (m *merger) checkDuplicates() {
 		accounted[p.target] = p.source != nil || p.name == ""
 		if p.target == nil && p.name != "" && (m.in.Untracked || m.answers[p.key()] != take) {
 			created = append(created, p)
-		} else if p.kind == "channel" && len(p.items) > 0 && p.items[0].Cause == api.CauseNotPruned && p.items[0].Answer == "" {
+		} else if p.kind == "channel" && len(p.items) > 0 && p.items[0].Cause == promotionapi.CauseNotPruned && p.items[0].Answer == "" {
 			unpruned[p.target] = true
 		}
 	}
@@ -88,7 +88,7 @@ func (m *merger) checkDuplicates() {
 		case m.answers[p.key()] == take: // every untracked creation needs that answer, so it does not confirm a duplicate
 			m.fail("invalid", p.key(), "%s would do the same work as %s; make the change in %[2]s instead, or rename that to %s and copy again", p.key(), other, p.label)
 		default:
-			p.items[0].Action, p.items[0].Cause, p.items[0].Related = api.MergeConflict, api.CauseDuplicate, other
+			p.items[0].Action, p.items[0].Cause, p.items[0].Related = promotionapi.MergeConflict, promotionapi.CauseDuplicate, other
 		}
 	}
 }
@@ -145,21 +145,21 @@ func (m *merger) addRisks(p *pair) {
 	var copied, retained []string
 	for _, item := range p.items {
 		switch {
-		case item.Cause != api.CauseSite, item.Answer != "", m.in.Answers.Values[item.ID] != nil:
-		case item.Action == api.MergeCopy && string(item.Source) == masked: // a placeholder is an error instead
-		case item.Action == api.MergeCopy:
+		case item.Cause != promotionapi.CauseSite, item.Answer != "", m.in.Answers.Values[item.ID] != nil:
+		case item.Action == promotionapi.MergeCopy && string(item.Source) == masked: // a placeholder is an error instead
+		case item.Action == promotionapi.MergeCopy:
 			copied = append(copied, item.Field)
 		case item.SourceChanged:
 			retained = append(retained, item.Field)
 		}
 	}
 	if len(copied) > 0 {
-		m.out.Risks = append(m.out.Risks, api.MergeNotice{
+		m.out.Risks = append(m.out.Risks, promotionapi.MergeNotice{
 			Code: "site_copied", Item: p.key(), Message: p.key() + " gets the source's " + strings.Join(copied, ", ") + "; check that this is right for this cluster",
 		})
 	}
 	if len(retained) > 0 {
-		m.out.Risks = append(m.out.Risks, api.MergeNotice{
+		m.out.Risks = append(m.out.Risks, promotionapi.MergeNotice{
 			Code: "site_retained", Item: p.key(), Message: p.key() + ": the source changed " + strings.Join(retained, ", ") + ", but this cluster retains its own value",
 		})
 	}
@@ -172,12 +172,12 @@ func (m *merger) addTrafficRisks(p *pair) {
 	}
 	before := cmp.Or(p.target, p.source) // a new channel can have its security skipped
 	if before.values["/security"].JSON != "" && p.values["/security"].JSON == "" {
-		m.out.Risks = append(m.out.Risks, api.MergeNotice{
+		m.out.Risks = append(m.out.Risks, promotionapi.MergeNotice{
 			Code: "security_removed", Item: p.key(), Message: p.key() + " will have no security, so it accepts callers without credentials",
 		})
 	}
 	if p.target != nil && before.values["/enabled"].JSON != "false" && p.values["/enabled"].JSON == "false" {
-		m.out.Risks = append(m.out.Risks, api.MergeNotice{
+		m.out.Risks = append(m.out.Risks, promotionapi.MergeNotice{
 			Code: "stops_running", Item: p.key(), Message: p.key() + " will be disabled, so it no longer calls its service",
 		})
 	}

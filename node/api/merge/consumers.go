@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -80,12 +80,12 @@ func (m *merger) checkPositions() {
 			continue
 		}
 		other := deleted[input(p.values)]
-		m.out.Risks = append(m.out.Risks, api.MergeNotice{
+		m.out.Risks = append(m.out.Risks, promotionapi.MergeNotice{
 			Code: "reads_from_start", Item: p.key(),
 			Message: p.key() + " starts without a position, so it processes existing data, including any that " + cmp.Or(other, "a deleted or reverted channel") + " has processed",
 		})
 		if other != "" && !p.source.local && m.answers[p.key()] != take {
-			p.items[0].Action, p.items[0].Cause, p.items[0].Related = api.MergeConflict, api.CauseDuplicate, other
+			p.items[0].Action, p.items[0].Cause, p.items[0].Related = promotionapi.MergeConflict, promotionapi.CauseDuplicate, other
 		}
 	}
 }
@@ -123,8 +123,8 @@ func (m *merger) addDuplicateRisks() {
 	for _, p := range starting {
 		if now := work(p.kind, p.values); running[now] == "" {
 			running[now] = p.key()
-		} else if len(p.items) == 0 || p.items[0].Cause != api.CauseDuplicate {
-			m.out.Risks = append(m.out.Risks, api.MergeNotice{
+		} else if len(p.items) == 0 || p.items[0].Cause != promotionapi.CauseDuplicate {
+			m.out.Risks = append(m.out.Risks, promotionapi.MergeNotice{
 				Code: "possible_duplicate", Item: p.key(), Message: p.key() + " has the same input and service as " + running[now] + ", so the work may be done twice",
 			})
 		}

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -13,15 +13,15 @@ const HotfixDetail = "a hotfix overrides it on this cluster, but the source stil
 
 // Drift compares the names, portable fields and code of a cluster with their origins. If several
 // sources promote a definition, the one with the latest promotion counts.
-func Drift(snap *odb.Snapshot, origins Origins) api.Drift {
-	out := api.Drift{Revision: snap.Revision(), Promotions: []api.Promotion{}, Items: []api.DriftItem{}}
+func Drift(snap *odb.Snapshot, origins Origins) promotionapi.Drift {
+	out := promotionapi.Drift{Revision: snap.Revision(), Promotions: []promotionapi.Promotion{}, Items: []promotionapi.DriftItem{}}
 	newer := func(a, b string) int {
 		return cmp.Or(origins[Key{b, sourceItem}].Applied.At.Compare(origins[Key{a, sourceItem}].Applied.At), cmp.Compare(a, b))
 	}
 	m, latest := newMerger(Input{Target: snap}), map[string]Origin{}
 	for key, o := range origins {
 		if key.ID == sourceItem {
-			out.Promotions = append(out.Promotions, api.Promotion{Source: key.Source, SourceName: o.Name, SourceRevision: o.SourceRevision, Applied: o.Applied})
+			out.Promotions = append(out.Promotions, promotionapi.Promotion{Source: key.Source, SourceName: o.Name, SourceRevision: o.SourceRevision, Applied: o.Applied})
 		} else if other, ok := latest[key.ID]; !ok || newer(key.Source, other.Source) < 0 {
 			latest[key.ID], m.names[key.ID] = o, o.Name
 		}
@@ -36,15 +36,15 @@ func Drift(snap *odb.Snapshot, origins Origins) api.Drift {
 			out.Items = append(out.Items, m.driftOf(o, now)...)
 		}
 	}
-	slices.SortFunc(out.Promotions, func(a, b api.Promotion) int { return newer(a.Source, b.Source) })
-	slices.SortFunc(out.Items, func(a, b api.DriftItem) int {
+	slices.SortFunc(out.Promotions, func(a, b promotionapi.Promotion) int { return newer(a.Source, b.Source) })
+	slices.SortFunc(out.Items, func(a, b promotionapi.DriftItem) int {
 		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Field, b.Field))
 	})
 	return out
 }
 
-func (m *merger) driftOf(o Origin, now *object) (items []api.DriftItem) {
-	item := api.DriftItem{Source: o.Source, Kind: o.Kind, Name: o.Name, Op: odb.Delete, TargetID: o.ID}
+func (m *merger) driftOf(o Origin, now *object) (items []promotionapi.DriftItem) {
+	item := promotionapi.DriftItem{Source: o.Source, Kind: o.Kind, Name: o.Name, Op: odb.Delete, TargetID: o.ID}
 	if now == nil {
 		return append(items, item)
 	}

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -43,15 +43,15 @@ func (m *merger) newOrigin(p *pair) *Origin {
 func (p *pair) threeWay(known, sourceChanged, targetChanged bool) (action, cause string) {
 	switch {
 	case !known && p.source.identity.Dependency:
-		return api.MergeRetain, api.CauseDependency
+		return promotionapi.MergeRetain, promotionapi.CauseDependency
 	case !known:
-		return api.MergeConflict, api.CauseNoOrigin
+		return promotionapi.MergeConflict, promotionapi.CauseNoOrigin
 	case !sourceChanged:
-		return api.MergeRetain, api.CauseTarget
+		return promotionapi.MergeRetain, promotionapi.CauseTarget
 	case targetChanged:
-		return api.MergeConflict, api.CauseBoth
+		return promotionapi.MergeConflict, promotionapi.CauseBoth
 	}
-	return api.MergeCopy, api.CauseSource
+	return promotionapi.MergeCopy, promotionapi.CauseSource
 }
 
 // undoesEdit reports whether a pair was last promoted with edits from a project folder, and now
@@ -61,15 +61,15 @@ func (m *merger) undoesEdit(p *pair) bool {
 }
 
 // reserve retains an item of a definition that changes only on request.
-func (m *merger) reserve(p *pair, item api.MergeItem) api.MergeItem {
+func (m *merger) reserve(p *pair, item promotionapi.MergeItem) promotionapi.MergeItem {
 	switch {
 	case m.exact:
 	case p.fields.isSetting():
-		item.Action, item.Cause = api.MergeRetain, api.CauseSetting
+		item.Action, item.Cause = promotionapi.MergeRetain, promotionapi.CauseSetting
 	case p.target != nil && m.protected[p.target.key()] != "":
-		item.Action, item.Related = api.MergeRetain, m.protected[p.target.key()]
-		if item.Cause != api.CauseSite {
-			item.Cause = api.CauseProtected
+		item.Action, item.Related = promotionapi.MergeRetain, m.protected[p.target.key()]
+		if item.Cause != promotionapi.CauseSite {
+			item.Cause = promotionapi.CauseProtected
 		}
 	}
 	return item
@@ -84,18 +84,18 @@ func (m *merger) differs(p *pair, values odb.Values) bool {
 }
 
 func (m *merger) decideCreation(p *pair) {
-	item := api.MergeItem{Op: odb.Create, Action: api.MergeCopy, Cause: api.CauseSource}
+	item := promotionapi.MergeItem{Op: odb.Create, Action: promotionapi.MergeCopy, Cause: promotionapi.CauseSource}
 	if p.origin != nil {
 		item.Action, item.Cause = p.threeWay(true, m.differs(p, p.source.values), true)
 	} else if m.in.Untracked {
-		item.Action, item.Cause = api.MergeConflict, api.CauseNoOrigin
+		item.Action, item.Cause = promotionapi.MergeConflict, promotionapi.CauseNoOrigin
 	}
 	if p.kind == KindPackage {
 		item.Source = p.fields.show(unit{"/hash"}, p.source.values, nil)
 	}
 	item = m.decide(p, m.reserve(p, item), nil)
 	// An untracked creation is planned before its answer, to show its fields, risks and duplicates.
-	if item.Action == api.MergeCopy || item.Action == api.MergeConflict && m.in.Untracked {
+	if item.Action == promotionapi.MergeCopy || item.Action == promotionapi.MergeConflict && m.in.Untracked {
 		p.name = p.label
 	}
 	if p.name != "" || isSettled(item) {
@@ -113,15 +113,15 @@ func (m *merger) decideName(p *pair) {
 	if p.origin != nil {
 		base = p.origin.Name
 	}
-	item := api.MergeItem{Op: odb.Rename, Field: nameField, Source: encode(p.label), Target: encode(p.name)}
+	item := promotionapi.MergeItem{Op: odb.Rename, Field: nameField, Source: encode(p.label), Target: encode(p.name)}
 	if p.renamedHere && m.answers[p.key()+"/"+nameField] == "" { // taking a hotfix does not undo the rename
-		item.Action, item.Cause = api.MergeRetain, api.CauseTarget
+		item.Action, item.Cause = promotionapi.MergeRetain, promotionapi.CauseTarget
 		p.add(item)
 		return
 	}
 	item.Action, item.Cause = p.threeWay(p.origin != nil, p.label != base, p.name != base || m.undoesEdit(p))
 	item = m.decide(p, m.reserve(p, item), nil)
-	if item.Action == api.MergeCopy {
+	if item.Action == promotionapi.MergeCopy {
 		p.name = p.label
 	}
 	if !isSettled(item) {
@@ -141,23 +141,23 @@ func (m *merger) decideDeletion(p *pair) {
 		return
 	}
 	hasState := slices.ContainsFunc(slices.Collect(maps.Keys(p.values)), func(pointer string) bool { return p.fields.at(pointer).Class == odb.ClassRuntime })
-	item := api.MergeItem{Op: odb.Delete, Action: api.MergeConflict}
+	item := promotionapi.MergeItem{Op: odb.Delete, Action: promotionapi.MergeConflict}
 	switch {
 	case !m.in.Prune:
-		item.Action, item.Cause = api.MergeRetain, api.CauseNotPruned
+		item.Action, item.Cause = promotionapi.MergeRetain, promotionapi.CauseNotPruned
 	case hasState:
-		item.Cause = api.CauseSubscription
+		item.Cause = promotionapi.CauseSubscription
 	case m.shared[p.id]:
-		item.Cause = api.CauseShared
+		item.Cause = promotionapi.CauseShared
 	case p.origin.Adopted:
-		item.Cause = api.CauseNoOrigin
+		item.Cause = promotionapi.CauseNoOrigin
 	case p.name != p.origin.Name, m.differs(p, p.values), m.undoesEdit(p):
-		item.Cause = api.CauseBoth
+		item.Cause = promotionapi.CauseBoth
 	default:
-		item.Action, item.Cause = api.MergeCopy, api.CauseSource
+		item.Action, item.Cause = promotionapi.MergeCopy, promotionapi.CauseSource
 	}
 	item = m.decide(p, m.reserve(p, item), nil)
-	if item.Action == api.MergeCopy {
+	if item.Action == promotionapi.MergeCopy {
 		p.name = ""
 	}
 	if isSettled(item) {

@@ -3,7 +3,7 @@ package merge
 import (
 	"maps"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -49,7 +49,7 @@ func (m *merger) mergeFields(p *pair) {
 		if delete(p.values, pointer); value != "null" {
 			p.values[pointer] = odb.Value{JSON: value}
 		}
-		p.add(api.MergeItem{Field: field, Op: odb.Update, Action: api.MergeCopy, Cause: api.CauseValue})
+		p.add(promotionapi.MergeItem{Field: field, Op: odb.Update, Action: promotionapi.MergeCopy, Cause: promotionapi.CauseValue})
 	}
 }
 
@@ -62,9 +62,9 @@ func (p *pair) applyLocal() {
 		}
 	}
 	if p.target == nil {
-		p.add(api.MergeItem{Op: odb.Create, Action: api.MergeCopy, Cause: api.CauseValue})
+		p.add(promotionapi.MergeItem{Op: odb.Create, Action: promotionapi.MergeCopy, Cause: promotionapi.CauseValue})
 	} else if !maps.Equal(p.fields.fingerprints(values, false), p.fields.fingerprints(p.values, false)) {
-		p.add(api.MergeItem{Op: odb.Update, Action: api.MergeCopy, Cause: api.CauseValue})
+		p.add(promotionapi.MergeItem{Op: odb.Update, Action: promotionapi.MergeCopy, Cause: promotionapi.CauseValue})
 	}
 	p.values, p.next = values, nil
 }
@@ -87,7 +87,7 @@ func (f fieldMerge) merge(u unit) {
 	case u.same(f.theirs, f.ours) && !u.hasPlaintext(p.source.values):
 	default:
 		item := f.decide(p, f.item(u), u)
-		if item.Action == api.MergeCopy {
+		if item.Action == promotionapi.MergeCopy {
 			u.assign(p.values, p.source.values)
 		}
 		if !isSettled(item) {
@@ -108,7 +108,7 @@ func (f fieldMerge) postpone(u unit) {
 }
 
 // item describes a difference before any answer.
-func (f fieldMerge) item(u unit) api.MergeItem {
+func (f fieldMerge) item(u unit) promotionapi.MergeItem {
 	p := f.p
 	for pointer := range f.base { // a field of the unit that both sides have since removed
 		if other := p.fields.at(pointer); other != nil && other.lead == u[0] && f.theirs[pointer]+f.ours[pointer] == "" {
@@ -116,7 +116,7 @@ func (f fieldMerge) item(u unit) api.MergeItem {
 		}
 	}
 	known := p.origin != nil && p.target != nil && f.base[u[0]] != unknown
-	item := api.MergeItem{
+	item := promotionapi.MergeItem{
 		Op: odb.Update, Source: p.fields.show(u, p.source.values, f.names), Target: p.fields.show(u, f.current, f.names),
 		SourceChanged: known && !u.same(f.base, f.theirs),
 	}
@@ -126,18 +126,18 @@ func (f fieldMerge) item(u unit) api.MergeItem {
 	site := !f.exact && p.fields.isSite(u, f.theirs, f.ours)
 	switch {
 	case p.target == nil || !p.fields.applies(p.fields.at(u[0]), f.current): // the target has no value to retain
-		item.Op, item.Action, item.Cause = odb.Create, api.MergeCopy, api.CauseSource
+		item.Op, item.Action, item.Cause = odb.Create, promotionapi.MergeCopy, promotionapi.CauseSource
 		if site {
-			item.Cause = api.CauseSite
+			item.Cause = promotionapi.CauseSite
 		}
 		return item
 	case site:
-		item.Action, item.Cause = api.MergeRetain, api.CauseSite
+		item.Action, item.Cause = promotionapi.MergeRetain, promotionapi.CauseSite
 	default:
 		item.Action, item.Cause = p.threeWay(known, item.SourceChanged, !u.same(f.base, f.ours) || f.discardsOwn(u) || f.undoesEdit(p))
 	}
-	if item.Action != api.MergeRetain && f.endsSubscription(u) {
-		item.Action, item.Cause = api.MergeConflict, api.CauseSubscription
+	if item.Action != promotionapi.MergeRetain && f.endsSubscription(u) {
+		item.Action, item.Cause = promotionapi.MergeConflict, promotionapi.CauseSubscription
 	}
 	return f.reserve(p, item)
 }

@@ -11,7 +11,8 @@ import (
 	"maps"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -24,7 +25,7 @@ const (
 
 // Input is a project and the cluster that it is promoted to.
 type Input struct {
-	Source    api.ProjectSource
+	Source    projectapi.ProjectSource
 	Documents []odb.Document
 	Local     []odb.Document // applied as written, without an origin
 	Packages  []odb.Package  // name, engine, hash and, unless Compile is set, services
@@ -37,8 +38,8 @@ type Input struct {
 	// Renamed maps a former KIND/NAME on the target to an ID. It replaces the origins in an untracked merge.
 	Renamed map[string]string
 
-	Select  []string // see [api.MergeRequest]
-	Answers api.MergeAnswers
+	Select  []string // see [promotionapi.MergeRequest]
+	Answers promotionapi.MergeAnswers
 	Prune   bool
 
 	Untracked  bool         // the target may have deleted whatever it lacks, so each creation is a conflict
@@ -48,8 +49,8 @@ type Input struct {
 
 // Result is the outcome of a merge. It must not be applied if it has conflicts or errors.
 type Result struct {
-	Items         []api.MergeItem
-	Risks, Errors []api.MergeNotice
+	Items         []promotionapi.MergeItem
+	Risks, Errors []promotionapi.MergeNotice
 	Warnings      []string
 	// Changes have specs as users write them: with bindings, and with secrets that may be
 	// placeholders, plaintext, or encrypted for the name before a rename.
@@ -61,7 +62,7 @@ type Result struct {
 // Conflicts counts the items that need an answer.
 func (r Result) Conflicts() (n int) {
 	for _, item := range r.Items {
-		if item.Action == api.MergeConflict {
+		if item.Action == promotionapi.MergeConflict {
 			n++
 		}
 	}
@@ -73,7 +74,7 @@ func (r Result) Conflicts() (n int) {
 func (r Result) Digest() string {
 	var parts []string
 	for _, item := range r.Items {
-		if item.Action != api.MergeRetain {
+		if item.Action != promotionapi.MergeRetain {
 			parts = append(parts, string(encode([]any{item.ID, item.Op, item.Action, item.Source, item.Target})))
 		}
 	}
@@ -90,7 +91,7 @@ type pair struct {
 	source, target  *object
 	origin          *Origin
 	fields          layout
-	items           []api.MergeItem
+	items           []promotionapi.MergeItem
 	renamedHere     bool // it was matched by a former name of the target
 
 	name         string // after the merge; empty if it does not exist then
@@ -162,7 +163,7 @@ func (m *merger) run() (Result, error) {
 }
 
 func (m *merger) fail(code, item, format string, args ...any) {
-	m.out.Errors = append(m.out.Errors, api.MergeNotice{Code: code, Item: item, Message: fmt.Sprintf(format, args...)})
+	m.out.Errors = append(m.out.Errors, promotionapi.MergeNotice{Code: code, Item: item, Message: fmt.Sprintf(format, args...)})
 }
 
 // finish collects the items, changes and origins of all pairs.

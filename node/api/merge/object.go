@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,7 +18,7 @@ const kindService = "service"
 type object struct {
 	kind, name string
 	id         string // on the target, see [Key.ID]
-	identity   api.SourceDefinition
+	identity   projectapi.SourceDefinition
 	local      bool       // it is applied as written
 	values     odb.Values // nil if this release cannot read it
 	code       odb.Values // of a service: the fields that its package provides

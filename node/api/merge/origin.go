@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"maps"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 // Origin is a definition or package as a source last sent it. Its JSON form is stored in the ODB.
@@ -22,9 +23,9 @@ type Origin struct {
 	Fields map[string]string `json:"fields,omitempty"` // fingerprints by JSON pointer
 
 	// Only the entry of the source itself has these.
-	Applied    api.Attribution `json:"applied,omitzero"`
-	Request    string          `json:"request,omitempty"`     // identifies the request that created Applied.Revision
-	LastChange int64           `json:"last_change,omitempty"` // see [lastChange]
+	Applied    promotionapi.Attribution `json:"applied,omitzero"`
+	Request    string                   `json:"request,omitempty"`     // identifies the request that created Applied.Revision
+	LastChange int64                    `json:"last_change,omitempty"` // see [lastChange]
 }
 
 // Key identifies an [Origin].
@@ -52,7 +53,7 @@ func (o Origin) Equal(other Origin) bool {
 
 // Stamp records a source's latest promotion. One that created no revision has the revision 0, and
 // does not replace an earlier attribution.
-func (all Origins) Stamp(source api.ProjectSource, applied api.Attribution, request string) {
+func (all Origins) Stamp(source projectapi.ProjectSource, applied promotionapi.Attribution, request string) {
 	key := Key{source.ID, sourceItem}
 	o, known := all[key]
 	if !known || applied.Revision != 0 {
@@ -72,7 +73,7 @@ func (all Origins) Latest(source string) Origin { return all[Key{source, sourceI
 
 // lastChange returns the source's newest revision that affects a project. Unlike the cluster's
 // revision, it can also be derived from a project folder.
-func lastChange(source api.ProjectSource) int64 {
+func lastChange(source projectapi.ProjectSource) int64 {
 	last := source.LastDeletion
 	for _, d := range source.Definitions {
 		last = max(last, d.Revision)

@@ -3,11 +3,11 @@ package merge
 import (
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
-// RestoreKey is the entry of [api.ProjectSource.Definitions] whose ID identifies the source's latest
+// RestoreKey is the entry of [projectapi.ProjectSource.Definitions] whose ID identifies the source's latest
 // restore from a backup. It is also Related in the conflict that such a restore causes.
 const RestoreKey = "restore"
 
@@ -19,21 +19,23 @@ func (m *merger) checkRestore() {
 	if m.restoreID() == "" || len(m.out.Items) > 0 { // checkAge has added the conflict
 		return
 	}
-	offered := func(item api.MergeItem) bool { return item.Action == api.MergeCopy || item.Answer == skip }
+	offered := func(item promotionapi.MergeItem) bool {
+		return item.Action == promotionapi.MergeCopy || item.Answer == skip
+	}
 	if !slices.ContainsFunc(m.pairs, func(p *pair) bool {
 		return p.origin != nil && p.origin.Restore != m.restoreID() && slices.ContainsFunc(p.items, offered)
 	}) {
 		return
 	}
-	m.addSourceConflict(api.MergeItem{Related: RestoreKey})
+	m.addSourceConflict(promotionapi.MergeItem{Related: RestoreKey})
 }
 
 // addSourceConflict completes and adds the item that only the answer "source" settles.
-func (m *merger) addSourceConflict(item api.MergeItem) {
+func (m *merger) addSourceConflict(item promotionapi.MergeItem) {
 	item.ID, item.Kind, item.Name = sourceItem, sourceItem, m.in.Source.Name
-	item.Op, item.Action, item.Cause = odb.Update, api.MergeConflict, api.CauseOlder
+	item.Op, item.Action, item.Cause = odb.Update, promotionapi.MergeConflict, promotionapi.CauseOlder
 	if m.answers[sourceItem] == take {
-		item.Action, item.Answer = api.MergeCopy, take
+		item.Action, item.Answer = promotionapi.MergeCopy, take
 	}
 	m.out.Items = append(m.out.Items, item)
 }

@@ -3,7 +3,7 @@ package merge
 import (
 	"maps"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -15,7 +15,7 @@ type Version struct {
 
 // Revert undoes the step from before to after, and retains what has changed since. It is a merge
 // with before as the source and after as the origin.
-func Revert(before, after, now Version, answers api.MergeAnswers, matches TopicMatcher) Result {
+func Revert(before, after, now Version, answers promotionapi.MergeAnswers, matches TopicMatcher) Result {
 	m := newMerger(Input{Target: now.Snapshot, Packages: odb.UsedPackages(before.Snapshot), Origins: Origins{}, Answers: answers, Prune: true, Matches: matches})
 	m.exact = true
 	old, promoted := stateOf(before.Snapshot, m.layouts), stateOf(after.Snapshot, m.layouts)

@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -68,7 +68,7 @@ func (m *merger) addRuntimeRisks(p *pair) {
 	}
 	for pointer, v := range p.source.values {
 		if f := p.fields.at(pointer); f != nil && f.Class == odb.ClassRuntime && v != p.values[pointer] {
-			m.out.Risks = append(m.out.Risks, api.MergeNotice{
+			m.out.Risks = append(m.out.Risks, promotionapi.MergeNotice{
 				Code: "site_retained", Item: p.key(),
 				Message: p.key() + ": " + FieldName(pointer) + " " + v.JSON + " is not copied, because the client sets it; list permanent subscriptions in topics",
 			})

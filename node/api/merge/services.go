@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -86,7 +86,7 @@ func (m *merger) mergeService(p *pair, owner odb.Package, codeReplaced bool) {
 		p.code = p.source.code
 		m.decideCreation(p)
 	default:
-		p.add(api.MergeItem{Op: odb.Create, Action: api.MergeRetain, Cause: api.CauseNoCode})
+		p.add(promotionapi.MergeItem{Op: odb.Create, Action: promotionapi.MergeRetain, Cause: promotionapi.CauseNoCode})
 	}
 	m.mergeFields(p)
 }

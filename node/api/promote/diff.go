@@ -8,7 +8,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/diff"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textfile"
 )
@@ -33,14 +33,14 @@ func Text(content []byte) (string, bool) {
 type Differ struct{ total int }
 
 // Files lists the files that differ between two versions of a package; before is nil for a new one.
-func (d *Differ) Files(before, after map[string][]byte) []api.FileChange {
+func (d *Differ) Files(before, after map[string][]byte) []projectapi.FileChange {
 	paths := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(after))
 	slices.Sort(paths)
-	changes := []api.FileChange{}
+	changes := []projectapi.FileChange{}
 	for _, path := range slices.Compact(paths) {
 		old, existed := before[path]
 		now, exists := after[path]
-		change := api.FileChange{Path: path, Op: odb.Update}
+		change := projectapi.FileChange{Path: path, Op: odb.Update}
 		switch {
 		case !existed:
 			change.Op = odb.Create
@@ -56,7 +56,7 @@ func (d *Differ) Files(before, after map[string][]byte) []api.FileChange {
 }
 
 // hunks returns the diff of a file, or a note that says why there is none.
-func (d *Differ) hunks(change api.FileChange, before, after []byte) (hunks, note string) {
+func (d *Differ) hunks(change projectapi.FileChange, before, after []byte) (hunks, note string) {
 	old, wasText := Text(before)
 	now, isText := Text(after)
 	switch {

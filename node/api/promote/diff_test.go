@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -21,7 +21,7 @@ func TestDiff(t *testing.T) {
 	t.Parallel()
 	before := filesOf("same", "x", "changed", "a\nb\n", "deleted", "a\n", "endings", "a\n", "image", "\xff\x00")
 	after := filesOf("same", "x", "changed", "\ufeffa\r\nc\r\n", "endings", "a\r\n", "image", "\xfe\x00", "large", strings.Repeat("line\n", maxFileDiff/5))
-	want := []api.FileChange{
+	want := []projectapi.FileChange{
 		{Path: "changed", Op: odb.Update, Diff: "@@ -1,2 +1,2 @@\n a\n-b\n+c\n"},
 		{Path: "deleted", Op: odb.Delete, Diff: "@@ -1,1 +0,0 @@\n-a\n"},
 		{Path: "endings", Op: odb.Update, Note: "only the line endings or the encoding differ"},

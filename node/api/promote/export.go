@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -15,20 +15,20 @@ const opExport = "export project"
 
 // Export returns the portable part of a configuration. It omits the kinds for which omit is true.
 // stored lists the packages in the ODB.
-func Export(snap *odb.Snapshot, stored []odb.Package, omit func(kind string) bool) (api.Project, error) {
-	out := api.Project{Revision: snap.Revision(), Definitions: []api.ProjectDefinition{}, Packages: []api.ProjectPackage{}}
-	out.Source = &api.ProjectSource{Revision: snap.Revision(), Definitions: map[string]api.SourceDefinition{}}
+func Export(snap *odb.Snapshot, stored []odb.Package, omit func(kind string) bool) (projectapi.Project, error) {
+	out := projectapi.Project{Revision: snap.Revision(), Definitions: []projectapi.ProjectDefinition{}, Packages: []projectapi.ProjectPackage{}}
+	out.Source = &projectapi.ProjectSource{Revision: snap.Revision(), Definitions: map[string]projectapi.SourceDefinition{}}
 	runtime := merge.NewRuntimeFields()
 	for d := range snap.All() {
 		if omit(d.Kind) {
 			continue
 		}
-		out.Source.Definitions[d.Key()] = api.SourceDefinition{ID: d.ID, Revision: d.Revision}
+		out.Source.Definitions[d.Key()] = projectapi.SourceDefinition{ID: d.ID, Revision: d.Revision}
 		text, err := portable(d, runtime)
 		if err != nil {
 			return out, odb.Errorf(odb.Conflict, opExport, d.Key(), "this node cannot read the definition; use a node with the newest release: %v", err)
 		}
-		out.Definitions = append(out.Definitions, api.ProjectDefinition{Kind: d.Kind, Name: d.Name, Text: string(text)})
+		out.Definitions = append(out.Definitions, projectapi.ProjectDefinition{Kind: d.Kind, Name: d.Name, Text: string(text)})
 	}
 	used := odb.UsedPackages(snap)
 	slices.SortStableFunc(used, func(a, b odb.Package) int { return cmp.Compare(a.Name, b.Name) })
@@ -43,8 +43,8 @@ func Export(snap *odb.Snapshot, stored []odb.Package, omit func(kind string) boo
 				out.Warnings = append(out.Warnings, fmt.Sprintf("package %s defines the deleted service %s, which applying the project creates again", p.Name, name))
 			}
 		}
-		out.Source.Definitions[merge.KindPackage+"/"+p.Name] = api.SourceDefinition{}
-		out.Packages = append(out.Packages, api.ProjectPackage{Package: p.Name, Hash: p.Hash, Services: p.Services})
+		out.Source.Definitions[merge.KindPackage+"/"+p.Name] = projectapi.SourceDefinition{}
+		out.Packages = append(out.Packages, projectapi.ProjectPackage{Package: p.Name, Hash: p.Hash, Services: p.Services})
 	}
 	return out, nil
 }

@@ -8,8 +8,9 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/keypair"
 )
@@ -24,13 +25,13 @@ type Mismatch struct {
 }
 
 // Notice describes the mismatch.
-func (m Mismatch) Notice() api.MergeNotice {
+func (m Mismatch) Notice() promotionapi.MergeNotice {
 	item := m.Kind + "/" + m.Name + "/" + merge.FieldName(m.Cert)
 	message := fmt.Sprintf("%s: the certificate does not match the private key in the field %s; set both together", item, merge.FieldName(m.Key))
 	if m.ref != "" {
 		message = fmt.Sprintf("%s: the certificate does not match the private key that this node reads from %s, and is unusable until that key is replaced", item, m.ref)
 	}
-	return api.MergeNotice{Code: api.FaultKeyMismatch, Item: item, Message: message}
+	return promotionapi.MergeNotice{Code: projectapi.FaultKeyMismatch, Item: item, Message: message}
 }
 
 // Mismatches checks every certificate and key pair of a spec in its stored form. It skips keys that cannot be read.

@@ -9,8 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -25,7 +26,7 @@ type Secrets struct {
 type Resolved struct {
 	Planned []odb.PlannedChange
 	After   *odb.Snapshot
-	Errors  []api.MergeNotice
+	Errors  []promotionapi.MergeNotice
 
 	MissingVariables []string // sorted
 }
@@ -142,7 +143,7 @@ func checkLoops(after *odb.Snapshot) error {
 }
 
 // noticesOf lists the faults of an error, which may be nil. key names their definition, if they have one.
-func noticesOf(key string, err error) (notices []api.MergeNotice) {
+func noticesOf(key string, err error) (notices []promotionapi.MergeNotice) {
 	if err == nil {
 		return nil
 	}
@@ -151,8 +152,8 @@ func noticesOf(key string, err error) (notices []api.MergeNotice) {
 		faults = e.Faults
 	}
 	for _, f := range faults {
-		n := api.MergeNotice{Code: "invalid", Message: f.Message}
-		if f.Code == api.FaultSecretMissing || f.Code == odb.CodeUndefinedVariable {
+		n := promotionapi.MergeNotice{Code: "invalid", Message: f.Message}
+		if f.Code == projectapi.FaultSecretMissing || f.Code == odb.CodeUndefinedVariable {
 			n.Code = f.Code
 		}
 		if key != "" {

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
 // Restored reports the secrets that a rollback or revert replaces with earlier ones.
-func (s Secrets) Restored(current *odb.Snapshot, planned []odb.PlannedChange) (notices []api.MergeNotice) {
+func (s Secrets) Restored(current *odb.Snapshot, planned []odb.PlannedChange) (notices []promotionapi.MergeNotice) {
 	for _, p := range planned {
 		now, exists := odb.Find[odb.Spec](current, p.Kind, p.Name)
 		if !exists || p.Op == odb.Create || !strings.Contains(string(p.Spec), "sealed:") {
@@ -34,7 +34,7 @@ func (s Secrets) Restored(current *odb.Snapshot, planned []odb.PlannedChange) (n
 				}
 			}
 			item := p.Key() + "/" + merge.FieldName(pointer)
-			notices = append(notices, api.MergeNotice{
+			notices = append(notices, promotionapi.MergeNotice{
 				Code: "secret_restored", Item: item,
 				Message: item + ": this restores a secret that was replaced since; if it had leaked, set the new one again",
 			})

@@ -3,11 +3,11 @@ package promote
 import (
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
-// RetainSecrets replaces each [api.SecretPlaceholder] in spec with the secret that current, which
+// RetainSecrets replaces each [projectapi.SecretPlaceholder] in spec with the secret that current, which
 // may be nil, has in the same field. The error lists every field that has none.
 func RetainSecrets(kind, name string, spec, current odb.Spec) error {
 	stored := map[string]odb.Secret{}
@@ -16,7 +16,7 @@ func RetainSecrets(kind, name string, spec, current odb.Spec) error {
 	}
 	var faults odb.Faults
 	eachSecret(spec, func(pointer string, s *odb.Secret) {
-		if s.Ref() != api.SecretPlaceholder {
+		if s.Ref() != projectapi.SecretPlaceholder {
 			return
 		}
 		if existing, ok := stored[pointer]; ok {
@@ -25,7 +25,7 @@ func RetainSecrets(kind, name string, spec, current odb.Spec) error {
 		}
 		field := strings.ReplaceAll(strings.TrimPrefix(pointer, "/"), "/", ".")
 		faults = append(faults, odb.Fault{
-			Pointer: pointer, Code: api.FaultSecretMissing,
+			Pointer: pointer, Code: projectapi.FaultSecretMissing,
 			Message: "this cluster has no secret for the field " + field + "; set it on this cluster first, or replace the placeholder with a reference such as {ref: env:NAME}",
 		})
 	})
@@ -37,7 +37,7 @@ func RetainSecrets(kind, name string, spec, current odb.Spec) error {
 func hideSecrets(spec odb.Spec) (found bool) {
 	eachSecret(spec, func(_ string, s *odb.Secret) {
 		if !s.IsOutside() {
-			*s, found = odb.SecretRef(api.SecretPlaceholder), true
+			*s, found = odb.SecretRef(projectapi.SecretPlaceholder), true
 		}
 	})
 	return found

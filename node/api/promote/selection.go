@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -35,7 +35,7 @@ func Needs(snap *odb.Snapshot, inCode func(service string) []string) map[string]
 
 // Narrow reduces a project to the selected definitions and packages, and to what they need. A
 // selected service includes its package. A topic's subscribers are not needed by its publishers.
-func Narrow(p api.Project, selected []string, needs map[string][]string) (api.Project, error) {
+func Narrow(p projectapi.Project, selected []string, needs map[string][]string) (projectapi.Project, error) {
 	packageOf := map[string]string{}
 	for _, pkg := range p.Packages {
 		key := merge.KindPackage + "/" + pkg.Package
@@ -44,7 +44,7 @@ func Narrow(p api.Project, selected []string, needs map[string][]string) (api.Pr
 			packageOf[service], needs[service], needs[key] = key, append(needs[service], key), append(needs[key], service)
 		}
 	}
-	chosen, included := map[string]bool{}, map[string]api.SourceDefinition{}
+	chosen, included := map[string]bool{}, map[string]projectapi.SourceDefinition{}
 	for _, key := range selected {
 		kind, name, _ := strings.Cut(key, "/")
 		key = kind + "/" + odb.CleanName(name)
@@ -66,7 +66,7 @@ func Narrow(p api.Project, selected []string, needs map[string][]string) (api.Pr
 	}
 	omitted := func(key string) bool { _, ok := included[key]; return !ok }
 	p.Source.Definitions, p.Source.Partial, p.Source.LastDeletion = included, true, 0
-	p.Definitions = slices.DeleteFunc(p.Definitions, func(d api.ProjectDefinition) bool { return omitted(d.Kind + "/" + d.Name) })
-	p.Packages = slices.DeleteFunc(p.Packages, func(pkg api.ProjectPackage) bool { return omitted(merge.KindPackage + "/" + pkg.Package) })
+	p.Definitions = slices.DeleteFunc(p.Definitions, func(d projectapi.ProjectDefinition) bool { return omitted(d.Kind + "/" + d.Name) })
+	p.Packages = slices.DeleteFunc(p.Packages, func(pkg projectapi.ProjectPackage) bool { return omitted(merge.KindPackage + "/" + pkg.Package) })
 	return p, nil
 }

@@ -12,6 +12,9 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/bootstrap"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -39,7 +42,7 @@ is lower:
 
 func newAccessCreate(a *app) *cobra.Command {
 	var (
-		in   client.CreateToken
+		in   accessapi.CreateToken
 		role string
 		ttl  time.Duration
 	)
@@ -66,7 +69,7 @@ where no account is signed in, it belongs to admin.`,
 				in.TTLSeconds = int64(ttl / time.Second)
 			}
 			if in.Account == "" {
-				me, err := c.Me(ctx)
+				me, err := c.Call(ctx, signinapi.GetMe, wire.None{})
 				if err != nil {
 					return fmt.Errorf("look up current account: %w", err)
 				}
@@ -75,7 +78,7 @@ where no account is signed in, it belongs to admin.`,
 					in.Account = bootstrap.FirstAdmin
 				}
 			}
-			t, err := c.CreateToken(ctx, in)
+			t, err := c.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(in))
 			if err != nil {
 				return fmt.Errorf("create token: %w", err)
 			}
@@ -97,7 +100,7 @@ where no account is signed in, it belongs to admin.`,
 // boxAccount is who the API takes a node's own box for. It has no tokens.
 const boxAccount = "local"
 
-func expiry(t client.Token) string {
+func expiry(t accessapi.Token) string {
 	if t.Expires == nil {
 		return "valid until revoked"
 	}
@@ -113,7 +116,7 @@ creator and last use. The token values are not stored and cannot be shown.`,
   signalbox access list -o json | jq -r '.[] | select(.expires == null) | .id'`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			tokens, err := c.Tokens(ctx)
+			tokens, err := c.List(ctx, accessapi.ListTokens, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list tokens: %w", err)
 			}
@@ -128,7 +131,7 @@ creator and last use. The token values are not stored and cannot be shown.`,
 	}
 }
 
-func expiryCell(t client.Token) screen.Cell {
+func expiryCell(t accessapi.Token) screen.Cell {
 	switch {
 	case t.Expires == nil:
 		return screen.Text("never")
@@ -150,7 +153,7 @@ func newAccessRevoke(a *app) *cobra.Command {
 				return nil, command.NoFiles
 			}
 			return a.Ask(cmd, func(ctx context.Context, c *client.Client) ([]string, error) {
-				tokens, err := c.Tokens(ctx)
+				tokens, err := c.List(ctx, accessapi.ListTokens, wire.None{})
 				var out []string
 				for _, t := range tokens {
 					out = append(out, t.ID+"\t"+t.Account+" "+t.Note)
@@ -159,7 +162,7 @@ func newAccessRevoke(a *app) *cobra.Command {
 			}), command.NoFiles
 		},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			if err := c.DeleteToken(ctx, given[0]); err != nil {
+			if err := c.Do(ctx, accessapi.DeleteToken, wire.ID{ID: given[0]}); err != nil {
 				return fmt.Errorf("revoke token %s: %w", given[0], err)
 			}
 			return a.Show(map[string]string{"revoked": given[0]}, func(o *screen.Screen) { o.Line("token %s revoked", screen.Clean(given[0])) })

@@ -10,6 +10,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
 )
 
@@ -40,7 +42,7 @@ from an argument.`,
 	}, newAccountsCreate(a), newAccountsPassword(a), newAccountsRole(a), newAccountsShow(a), newAccountsSignOut(a),
 		accountSwitch(a, "disable", true), accountSwitch(a, "enable", false), newAccountsUnlock(a), newSecondFactor(a), newAccountsDelete(a)),
 		a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			accounts, err := c.Accounts(ctx)
+			accounts, err := c.List(ctx, accessapi.ListAccounts, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list accounts: %w", err)
 			}
@@ -48,7 +50,7 @@ from an argument.`,
 		}))
 }
 
-func accountTable(o *screen.Screen, accounts []client.Account) {
+func accountTable(o *screen.Screen, accounts []accessapi.Account) {
 	var rows [][]screen.Cell
 	for _, x := range accounts {
 		state := screen.Styled(screen.Green, "active")
@@ -77,7 +79,7 @@ func (a *app) completeAccount(then ...string) command.Completer {
 		switch len(given) {
 		case 0:
 			return a.Ask(cmd, func(ctx context.Context, c *client.Client) ([]string, error) {
-				accounts, err := c.Accounts(ctx)
+				accounts, err := c.List(ctx, accessapi.ListAccounts, wire.None{})
 				var out []string
 				for _, x := range accounts {
 					out = append(out, x.Name+"\t"+string(x.Role))
@@ -115,7 +117,7 @@ with bearer tokens.`,
   pass show signalbox/ann | signalbox accounts create ann --role admin`,
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: command.Fixed(),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			in := client.CreateAccount{Name: given[0]}
+			in := accessapi.CreateAccount{Name: given[0]}
 			var err error
 			if in.Role, err = roleOf("--role", role); err != nil {
 				return err
@@ -125,7 +127,7 @@ with bearer tokens.`,
 					return err
 				}
 			}
-			made, err := c.CreateAccount(ctx, in)
+			made, err := c.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(in))
 			if err != nil {
 				return fmt.Errorf("create account %s: %w", given[0], err)
 			}
@@ -139,36 +141,36 @@ with bearer tokens.`,
 }
 
 // accountIs shows an account after a change.
-func (a *app) accountIs(x client.Account, what string) error {
+func (a *app) accountIs(x accessapi.Account, what string) error {
 	return a.Show(x, func(o *screen.Screen) { o.Line("account %s %s (%s)", screen.Clean(x.Name), what, x.Role) })
 }
 
 // account finds one account; who is not there is exit code 3.
-func account(ctx context.Context, c *client.Client, name string) (client.Account, error) {
-	all, err := c.Accounts(ctx)
+func account(ctx context.Context, c *client.Client, name string) (accessapi.Account, error) {
+	all, err := c.List(ctx, accessapi.ListAccounts, wire.None{})
 	if err != nil {
-		return client.Account{}, fmt.Errorf("look up account %s: %w", name, err)
+		return accessapi.Account{}, fmt.Errorf("look up account %s: %w", name, err)
 	}
 	name = odb.CleanName(name)
-	i := slices.IndexFunc(all, func(x client.Account) bool { return x.Name == name })
+	i := slices.IndexFunc(all, func(x accessapi.Account) bool { return x.Name == name })
 	if i < 0 {
-		return client.Account{}, command.Failf(command.ExitNotFound, "account %s not found", name).Trying("signalbox accounts")
+		return accessapi.Account{}, command.Failf(command.ExitNotFound, "account %s not found", name).Trying("signalbox accounts")
 	}
 	return all[i], nil
 }
 
 // changeAccount replaces what change says and leaves the rest as it is.
-func (a *app) changeAccount(ctx context.Context, c *client.Client, name string, change func(*client.UpdateAccount) (string, error)) error {
+func (a *app) changeAccount(ctx context.Context, c *client.Client, name string, change func(*accessapi.UpdateAccount) (string, error)) error {
 	x, err := account(ctx, c, name)
 	if err != nil {
 		return err
 	}
-	in := client.UpdateAccount{Role: x.Role, Disabled: x.Disabled}
+	in := accessapi.UpdateAccount{Role: x.Role, Disabled: x.Disabled}
 	what, err := change(&in)
 	if err != nil {
 		return err
 	}
-	changed, err := c.UpdateAccount(ctx, x.Name, in)
+	changed, err := c.Call(ctx, accessapi.UpdateAccountOp, wire.WithNameAndBody(x.Name, in))
 	if err != nil {
 		return fmt.Errorf("update account %s: %w", x.Name, err)
 	}
@@ -206,7 +208,7 @@ read from standard input, one per line.`,
 			if code != "" {
 				return command.Usagef("--code applies only to your own password; omit NAME")
 			}
-			return a.changeAccount(ctx, c, given[0], func(in *client.UpdateAccount) (string, error) {
+			return a.changeAccount(ctx, c, given[0], func(in *accessapi.UpdateAccount) (string, error) {
 				password := ""
 				in.Password = &password
 				if remove {
@@ -236,7 +238,7 @@ code 4).`,
 			if err != nil {
 				return err
 			}
-			return a.changeAccount(ctx, c, given[0], func(in *client.UpdateAccount) (string, error) {
+			return a.changeAccount(ctx, c, given[0], func(in *accessapi.UpdateAccount) (string, error) {
 				in.Role = role
 				return "has a new role", nil
 			})
@@ -256,7 +258,7 @@ tokens work again after "signalbox accounts enable", unless you revoke them with
 		Example: `  signalbox accounts ` + verb + ` ann`,
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.completeAccount(),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			return a.changeAccount(ctx, c, given[0], func(in *client.UpdateAccount) (string, error) {
+			return a.changeAccount(ctx, c, given[0], func(in *accessapi.UpdateAccount) (string, error) {
 				in.Disabled = disabled
 				return verb + "d", nil
 			})
@@ -273,7 +275,7 @@ password is rejected.`,
 		Example: `  signalbox accounts unlock ann`,
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.completeAccount(),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			x, err := c.UnlockAccount(ctx, given[0])
+			x, err := c.Call(ctx, accessapi.UnlockAccount, wire.Name{Name: given[0]})
 			if err != nil {
 				return fmt.Errorf("unlock account %s: %w", given[0], err)
 			}
@@ -305,7 +307,7 @@ last admin cannot be deleted (exit code 4).`,
 					return err
 				}
 			}
-			if err := c.DeleteAccount(ctx, x.Name); err != nil {
+			if err := c.Do(ctx, accessapi.DeleteAccount, wire.Name{Name: x.Name}); err != nil {
 				return fmt.Errorf("delete account %s: %w", x.Name, err)
 			}
 			defer a.noteRemaining(ctx, c, x.Name)

@@ -11,11 +11,12 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/auditapi"
 	"signalbox.internal/odb"
 )
 
 func newAudit(a *app) *cobra.Command {
-	var q client.AuditQuery
+	var q auditapi.ListAuditInput
 	var since string
 	cmd := &cobra.Command{
 		Use: "audit", Short: "Show the audit log of changes and denied requests",
@@ -42,7 +43,7 @@ Requires the admin role. Reading the audit log is itself audited.`,
 	cmd.Flags().StringVar(&q.Outcome, "outcome", "", "filter by outcome: done, refused or failed")
 	cmd.Flags().StringVar(&since, "since", "", "show only entries newer than this time or duration")
 	cmd.Flags().Int64Var(&q.Before, "before", 0, "show only entries before this entry number, for paging")
-	cmd.Flags().IntVar(&q.Limit, "limit", 50, "maximum number of entries, up to 999")
+	cmd.Flags().IntVar((*int)(&q.Limit), "limit", 50, "maximum number of entries, up to 999")
 	_ = cmd.RegisterFlagCompletionFunc("outcome", command.Fixed(odb.AuditDone, odb.AuditRefused, odb.AuditFailed))
 	run := a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
 		entries, err := auditEntries(ctx, c, q, since)
@@ -57,7 +58,7 @@ Requires the admin role. Reading the audit log is itself audited.`,
 	return command.Alone(command.Parent(cmd, newAuditVerify(a)), run)
 }
 
-func auditEntries(ctx context.Context, c *client.Client, q client.AuditQuery, since string) ([]odb.AuditEntry, error) {
+func auditEntries(ctx context.Context, c *client.Client, q auditapi.ListAuditInput, since string) ([]odb.AuditEntry, error) {
 	if q.Limit < 1 || q.Limit > 999 {
 		return nil, command.Usagef("invalid --limit %d: must be between 1 and 999", q.Limit)
 	}
@@ -70,7 +71,7 @@ func auditEntries(ctx context.Context, c *client.Client, q client.AuditQuery, si
 	if q.From, err = command.SinceTime(since, time.Now()); err != nil {
 		return nil, err
 	}
-	l, err := c.Audit(ctx, q)
+	l, err := c.Call(ctx, auditapi.ListAudit, q)
 	if err != nil {
 		return nil, fmt.Errorf("get audit log: %w", err)
 	}

@@ -14,6 +14,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/auditapi"
 	"signalbox.internal/odb"
 )
 
@@ -184,7 +186,7 @@ func (v *verifier) audit(ctx context.Context) (chainReport, error) {
 	var c odb.AuditChecker
 	var out chainReport
 	for again := false; ; {
-		p, err := v.c.AuditChain(ctx, c.Head.Seq, auditPage)
+		p, err := v.c.Call(ctx, auditapi.AuditChain, auditapi.ChainInput{After: c.Head.Seq, Limit: wire.Limit(auditPage)})
 		if err != nil {
 			return out, err
 		}
@@ -225,7 +227,7 @@ func (v *verifier) revisions(ctx context.Context) (chainReport, error) {
 	var out chainReport
 	var from, to time.Time
 	for again := false; ; {
-		p, err := v.c.AuditRevisions(ctx, c.Revision, revisionPage)
+		p, err := v.c.Call(ctx, auditapi.AuditRevisions, auditapi.ChainInput{After: c.Revision, Limit: wire.Limit(revisionPage)})
 		if err != nil {
 			return out, err
 		}

@@ -11,6 +11,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 func newCertificates(a *app) *cobra.Command {
@@ -29,7 +31,7 @@ file shown in the NOTE column. No restart is required.`,
   signalbox certificates -o json | jq '.nodes[] | select(.traffic) | {node, until: .traffic.until}'`,
 		Args: command.NoArgs, Annotations: map[string]string{command.NeedsNoChild: "yes"},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			all, err := c.Certificates(ctx)
+			all, err := c.Call(ctx, nodeapi.ListCertificates, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list certificates: %w", err)
 			}
@@ -48,7 +50,7 @@ const (
 )
 
 // trafficNote tells whom a certificate of a traffic port is for, and where it is renewed.
-func trafficNote(c client.Certificate) string {
+func trafficNote(c nodeapi.Certificate) string {
 	note := strings.Join(c.Hosts, " ")
 	if c.Default {
 		note += " and unknown hosts"
@@ -62,8 +64,8 @@ func trafficNote(c client.Certificate) string {
 	return note
 }
 
-func certificateTable(o *screen.Screen, all client.Certificates, now time.Time) {
-	row := func(whose, port string, c client.Certificate, note string, warnAt time.Time) []screen.Cell {
+func certificateTable(o *screen.Screen, all nodeapi.Certificates, now time.Time) {
+	row := func(whose, port string, c nodeapi.Certificate, note string, warnAt time.Time) []screen.Cell {
 		left := c.Until.Sub(now)
 		if left < 0 {
 			note = "expired"
@@ -100,7 +102,7 @@ func certificateTable(o *screen.Screen, all client.Certificates, now time.Time) 
 	o.Line("CA  sha256:%s", all.Authority.SHA256)
 }
 
-func configuredTable(o *screen.Screen, all client.Certificates, now time.Time) {
+func configuredTable(o *screen.Screen, all nodeapi.Certificates, now time.Time) {
 	var rows [][]screen.Cell
 	for _, c := range all.Configured {
 		expires, remaining, warn := "never", "-", false

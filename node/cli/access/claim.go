@@ -10,6 +10,8 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/bootstrap"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 func newClaim(a *app) *cobra.Command {
@@ -38,7 +40,7 @@ Codes issued by other nodes are not affected.`,
 			if newCode {
 				return a.newClaimCode(ctx, c)
 			}
-			return a.claim(ctx, c, client.Claim{Code: code, Name: name})
+			return a.claim(ctx, c, signinapi.Claim{Code: code, Name: name})
 		}),
 	}
 	f := cmd.Flags()
@@ -51,7 +53,7 @@ Codes issued by other nodes are not affected.`,
 }
 
 func (a *app) newClaimCode(ctx context.Context, c *client.Client) error {
-	code, err := c.NewClaimCode(ctx)
+	code, err := c.Call(ctx, signinapi.NewClaimCode, wire.None{})
 	if err != nil {
 		return fmt.Errorf("generate one-time code: %w", err)
 	}
@@ -59,12 +61,12 @@ func (a *app) newClaimCode(ctx context.Context, c *client.Client) error {
 	return a.Show(code, func(o *screen.Screen) { o.Line("%s", code.Code) })
 }
 
-func (a *app) claim(ctx context.Context, c *client.Client, in client.Claim) error {
+func (a *app) claim(ctx context.Context, c *client.Client, in signinapi.Claim) error {
 	if in.Code == "" {
 		if t, err := a.Target(); err != nil || t.Token == "" { //nolint:contextcheck // it looks for two seconds at most
 			return command.Usagef("--code is required: the node prints the one-time code at startup").Trying("on the node's host: signalbox claim --dir DIR --new-code")
 		}
-		code, err := c.NewClaimCode(ctx) // before the password is asked for: it may all be in vain
+		code, err := c.Call(ctx, signinapi.NewClaimCode, wire.None{}) // before the password is asked for: it may all be in vain
 		if err != nil {
 			return claimed(fmt.Errorf("claim the cluster: %w", err))
 		}
@@ -74,7 +76,7 @@ func (a *app) claim(ctx context.Context, c *client.Client, in client.Claim) erro
 	if in.Password, err = a.newPassword(); err != nil {
 		return err
 	}
-	got, err := c.Claim(ctx, in)
+	got, err := c.Call(ctx, signinapi.ClaimOp, wire.WithBody(in))
 	if err != nil {
 		return claimed(fmt.Errorf("claim the cluster: %w", err))
 	}

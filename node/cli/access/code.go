@@ -9,7 +9,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -21,11 +25,11 @@ func codeFlag(cmd *cobra.Command, code *string) {
 // runs request again. pointer names the code's field in the request.
 func (a *app) withCode(code *string, pointer string, request func() error) error {
 	err := request()
-	p, rejected := errors.AsType[*client.Problem](err)
+	p, rejected := errors.AsType[*api.Problem](err)
 	if !rejected || *code != "" {
 		return err
 	}
-	if p.Code != client.CodeSecondFactor && !slices.ContainsFunc(p.Errors, func(f odb.Fault) bool { return f.Pointer == pointer }) {
+	if p.Code != api.CodeSecondFactor && !slices.ContainsFunc(p.Errors, func(f odb.Fault) bool { return f.Pointer == pointer }) {
 		return err
 	}
 	if !command.IsTerminal(a.Env.Stdin) {
@@ -38,12 +42,12 @@ func (a *app) withCode(code *string, pointer string, request func() error) error
 }
 
 // signIn signs in with a password. It prompts for a code or an enrollment if the account needs one.
-func (a *app) signIn(ctx context.Context, c *client.Client, in client.SignIn) (me client.Me, err error) {
+func (a *app) signIn(ctx context.Context, c *client.Client, in signinapi.SignIn) (me signinapi.Me, err error) {
 	err = a.withCode(&in.Code, "/code", func() (err error) {
-		me, err = c.SignIn(ctx, in)
+		me, err = c.Call(ctx, signinapi.SignInOp, wire.WithBody(in))
 		return err
 	})
-	p, rejected := errors.AsType[*client.Problem](err)
+	p, rejected := errors.AsType[*api.Problem](err)
 	if !rejected || p.Enrollment == nil || !command.IsTerminal(a.Env.Stdin) { // a script's log must not get the key
 		return me, err
 	}
@@ -52,17 +56,17 @@ func (a *app) signIn(ctx context.Context, c *client.Client, in client.SignIn) (m
 	if in.Code, err = a.enroll(*p.Enrollment); err != nil {
 		return me, err
 	}
-	return c.SignIn(ctx, in)
+	return c.Call(ctx, signinapi.SignInOp, wire.WithBody(in))
 }
 
 // isFactorError reports whether a sign-in failed because of the second factor rather than the password.
 func isFactorError(err error) bool {
-	p, ok := errors.AsType[*client.Problem](err)
-	return ok && (p.Code == client.CodeSecondFactor || p.Code == client.CodeEnrollment)
+	p, ok := errors.AsType[*api.Problem](err)
+	return ok && (p.Code == api.CodeSecondFactor || p.Code == api.CodeEnrollment)
 }
 
 // enroll shows an enrollment on standard error and returns the first code that the user enters.
-func (a *app) enroll(offer client.Enrollment) (string, error) {
+func (a *app) enroll(offer base.Enrollment) (string, error) {
 	a.Err.Line("Scan the QR code with an authenticator app, or enter the key manually.")
 	a.Err.Write(drawQR(offer.QR, command.IsTerminal(a.Env.Stderr)))
 	a.Err.Line("Key: %s", offer.Key)

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
@@ -19,7 +20,7 @@ import (
 const (
 	pasteHelp = "for a browser on another host: read the address to which the provider redirects from standard input"
 	// pasteRedirect is the address that is registered for the CLI. With --paste, nothing listens there.
-	pasteRedirect = "http://127.0.0.1:28183" + client.OIDCCallback
+	pasteRedirect = "http://127.0.0.1:28183" + base.OIDCCallback
 )
 
 func newConsent(a *app) *cobra.Command {
@@ -71,7 +72,7 @@ func (a *app) completeSecurity(cmd *cobra.Command, given []string, _ string) ([]
 }
 
 func (a *app) showConsent(ctx context.Context, c *client.Client, name string) error {
-	consent, err := client.Call(ctx, c, consentapi.ShowConsent, wire.Name{Name: name})
+	consent, err := c.Call(ctx, consentapi.ShowConsent, wire.Name{Name: name})
 	if err != nil {
 		return fmt.Errorf("show the sign-in of %s: %w", name, err)
 	}
@@ -104,7 +105,7 @@ func (a *app) giveConsent(ctx context.Context, c *client.Client, name string, pa
 
 func (a *app) consentByPaste(ctx context.Context, c *client.Client, name string) error {
 	start := consentapi.ConsentStart{RedirectURI: pasteRedirect}
-	flow, err := client.Call(ctx, c, consentapi.StartConsent, wire.NameAndBody[consentapi.ConsentStart]{Name: name, Body: start})
+	flow, err := c.Call(ctx, consentapi.StartConsent, wire.WithNameAndBody(name, start))
 	if err != nil {
 		return err
 	}
@@ -113,9 +114,9 @@ func (a *app) consentByPaste(ctx context.Context, c *client.Client, name string)
 	line, _ := bufio.NewReader(a.Env.Stdin).ReadString('\n') // the line may end with the input
 	pasted, err := url.Parse(strings.TrimSpace(line))
 	if err != nil || pasted.RawQuery == "" {
-		return command.Usagef("expected the browser's complete address, which contains %s?", client.OIDCCallback)
+		return command.Usagef("expected the browser's complete address, which contains %s?", base.OIDCCallback)
 	}
 	finish := consentapi.ConsentFinish{Flow: flow.Flow, Response: pasted.RawQuery}
-	_, err = client.Call(ctx, c, consentapi.FinishConsent, wire.NameAndBody[consentapi.ConsentFinish]{Name: name, Body: finish})
+	_, err = c.Call(ctx, consentapi.FinishConsent, wire.WithNameAndBody(name, finish))
 	return err
 }

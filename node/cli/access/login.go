@@ -9,6 +9,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 func newLogin(a *app) *cobra.Command {
@@ -33,7 +35,7 @@ it expires, run "signalbox logout".`,
 			if err != nil {
 				return err
 			}
-			me, err := a.signIn(ctx, c, client.SignIn{Account: given[0], Password: password, Code: code, Token: true})
+			me, err := a.signIn(ctx, c, signinapi.SignIn{Account: given[0], Password: password, Code: code, Token: true})
 			if err != nil {
 				err = fmt.Errorf("sign in as %s: %w", given[0], err)
 				if command.ExitCode(err) == command.ExitNotAllowed && !isFactorError(err) {
@@ -61,9 +63,9 @@ that uses it. The account's other tokens remain valid.`,
   signalbox logout --url https://node1.example:8183 --ca ca.crt`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			me, err := c.Me(ctx)
+			me, err := c.Call(ctx, signinapi.GetMe, wire.None{})
 			if err == nil {
-				err = c.SignOut(ctx)
+				err = c.Do(ctx, signinapi.SignOut, signinapi.SignOutInput{})
 			}
 			if err != nil {
 				return fmt.Errorf("sign out: %w", err)

@@ -81,13 +81,13 @@ func (f *mailboxFlags) read(input *command.Input) (err error) {
 }
 
 func (a *app) connectMailbox(ctx context.Context, c *client.Client, f mailboxFlags) error {
-	in := wire.Body[mailboxapi.Mailbox]{Body: f.Mailbox}
-	result, err := client.Call(ctx, c, mailboxapi.ConnectMailbox, in)
+	in := wire.WithBody(f.Mailbox)
+	result, err := c.Call(ctx, mailboxapi.ConnectMailbox, in)
 	if err == nil && result.State == mailboxapi.SignInRequired {
 		if err := a.giveConsent(ctx, c, result.Security, f.paste); err != nil {
 			return err
 		}
-		result, err = client.Call(ctx, c, mailboxapi.ConnectMailbox, in)
+		result, err = c.Call(ctx, mailboxapi.ConnectMailbox, in)
 	}
 	if err != nil {
 		return fmt.Errorf("connect the mailbox %s: %w", f.Address, err)

@@ -8,6 +8,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb/textfile"
 )
 
@@ -68,29 +70,29 @@ func (a *app) ownPassword(ctx context.Context, c *client.Client, code string) er
 		return err
 	}
 	in.Code = code
-	if err := a.withCode(&in.Code, "/code", func() error { return c.ChangePassword(ctx, in) }); err != nil {
+	if err := a.withCode(&in.Code, "/code", func() error { return c.Do(ctx, signinapi.ChangePasswordOp, wire.WithBody(in)) }); err != nil {
 		return fmt.Errorf("change password: %w", err)
 	}
 	return a.Show(map[string]bool{"changed": true}, func(o *screen.Screen) { o.Line("password changed") })
 }
 
 // bothPasswords asks for the present password and the new one, or reads a line each.
-func (a *app) bothPasswords() (client.ChangePassword, error) {
+func (a *app) bothPasswords() (signinapi.ChangePassword, error) {
 	if command.IsTerminal(a.Env.Stdin) {
 		current, err := a.typed("current password")
 		if err != nil {
-			return client.ChangePassword{}, err
+			return signinapi.ChangePassword{}, err
 		}
 		fresh, err := a.newPassword()
-		return client.ChangePassword{Current: current, Password: fresh}, err
+		return signinapi.ChangePassword{Current: current, Password: fresh}, err
 	}
 	text, err := a.NewInput().Read("-")
 	if err != nil {
-		return client.ChangePassword{}, err
+		return signinapi.ChangePassword{}, err
 	}
 	current, fresh, both := strings.Cut(textfile.TrimEnd(textfile.Lines(text)), "\n")
 	if !both || current == "" || fresh == "" {
-		return client.ChangePassword{}, command.Usagef("expected two lines on standard input: the current password and the new password")
+		return signinapi.ChangePassword{}, command.Usagef("expected two lines on standard input: the current password and the new password")
 	}
-	return client.ChangePassword{Current: current, Password: fresh}, nil
+	return signinapi.ChangePassword{Current: current, Password: fresh}, nil
 }

@@ -31,7 +31,7 @@ expiry and next renewal. If an order has failed, it shows the reason.`,
   signalbox certificates renewals -o json | jq '.items[] | select(.problem)'`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			list, err := client.Call(ctx, c, acmeapi.ListRenewals, wire.None{})
+			list, err := c.Call(ctx, acmeapi.ListRenewals, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list automatic certificates: %w", err)
 			}
@@ -54,7 +54,7 @@ the same certificate can be ordered.`,
 			return a.DefinitionNames(cmd, "certificate"), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, args []string) error {
-			r, err := client.Call(ctx, c, acmeapi.RenewCertificate, acmeapi.RenewCertificateInput{Name: args[0]})
+			r, err := c.Call(ctx, acmeapi.RenewCertificate, acmeapi.RenewCertificateInput{Name: args[0]})
 			if err == nil && !noWait {
 				r, err = awaitOrder(ctx, c, r)
 			}
@@ -74,7 +74,7 @@ func awaitOrder(ctx context.Context, c *client.Client, r acmeapi.Renewal) (acmea
 		if !backoff.Sleep(ctx, renewalPoll) {
 			return r, fmt.Errorf("wait for certificate %s: %w; the order continues", r.Name, ctx.Err())
 		}
-		list, err := client.Call(ctx, c, acmeapi.ListRenewals, wire.None{})
+		list, err := c.Call(ctx, acmeapi.ListRenewals, wire.None{})
 		if err != nil {
 			return r, fmt.Errorf("wait for certificate %s: %w", r.Name, err)
 		}

@@ -9,6 +9,9 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 func newSecondFactor(a *app) *cobra.Command {
@@ -24,7 +27,7 @@ Bearer tokens from "signalbox access create" do not need a code.
   signalbox accounts second-factor require ann`,
 	}, newFactorEnable(a), newFactorDisable(a), newFactorPolicy(a, "require", true), newFactorPolicy(a, "optional", false), newFactorReset(a)),
 		a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			status, err := c.SecondFactor(ctx)
+			status, err := c.Call(ctx, signinapi.ShowSecondFactor, wire.None{})
 			if err != nil {
 				return fmt.Errorf("read second factor: %w", err)
 			}
@@ -32,7 +35,7 @@ Bearer tokens from "signalbox access create" do not need a code.
 		}))
 }
 
-func describeFactor(f client.SecondFactor) string {
+func describeFactor(f accessapi.SecondFactor) string {
 	switch {
 	case f.Enrolled:
 		return fmt.Sprintf("enabled%s, recovery codes: %d", screen.Pick(f.Required, ", required", ""), f.RecoveryCodes)
@@ -42,12 +45,12 @@ func describeFactor(f client.SecondFactor) string {
 	return "none"
 }
 
-func (a *app) showFactor(f client.SecondFactor) error {
+func (a *app) showFactor(f accessapi.SecondFactor) error {
 	return a.Show(f, func(o *screen.Screen) { o.Line("second factor: %s", describeFactor(f)) })
 }
 
 func newFactorEnable(a *app) *cobra.Command {
-	var in client.EnableSecondFactor
+	var in signinapi.EnableSecondFactor
 	cmd := &cobra.Command{
 		Use: "enable", Short: "Set up or replace your own second factor",
 		Long: `Asks for your password, shows a QR code, its key and ten recovery codes on
@@ -63,7 +66,7 @@ input.`,
   signalbox accounts second-factor enable --code 7KQX-R3MD-9TBA`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			offer, err := c.StartEnrollment(ctx)
+			offer, err := c.Call(ctx, signinapi.StartEnrollment, wire.None{})
 			if err != nil {
 				return fmt.Errorf("enable second factor: %w", err)
 			}
@@ -74,9 +77,9 @@ input.`,
 			if in.Code, err = a.enroll(offer); err != nil {
 				return err
 			}
-			var status client.SecondFactor
+			var status accessapi.SecondFactor
 			err = a.withCode(&in.CurrentCode, "/current_code", func() (err error) {
-				status, err = c.EnableSecondFactor(ctx, in)
+				status, err = c.Call(ctx, signinapi.EnableSecondFactorOp, wire.WithBody(in))
 				return err
 			})
 			if err != nil {
@@ -90,7 +93,7 @@ input.`,
 }
 
 func newFactorDisable(a *app) *cobra.Command {
-	var in client.DisableSecondFactor
+	var in signinapi.DisableSecondFactor
 	cmd := &cobra.Command{
 		Use: "disable", Short: "Remove your own second factor",
 		Long: `Removes your second factor after asking for your password and a code. This is
@@ -101,9 +104,9 @@ not possible while an administrator requires one (exit code 4).`,
 			if in.Password, err = a.password(); err != nil {
 				return err
 			}
-			var status client.SecondFactor
+			var status accessapi.SecondFactor
 			err = a.withCode(&in.Code, "/code", func() (err error) {
-				status, err = c.DisableSecondFactor(ctx, in)
+				status, err = c.Call(ctx, signinapi.DisableSecondFactorOp, wire.WithBody(in))
 				return err
 			})
 			if err != nil {
@@ -126,7 +129,7 @@ remains active until its owner disables it.`),
 		Example: `  signalbox accounts second-factor ` + verb + ` ann`,
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.completeAccount(),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			x, err := c.RequireSecondFactor(ctx, given[0], client.RequireSecondFactor{Required: required})
+			x, err := c.Call(ctx, accessapi.RequireSecondFactorOp, wire.WithNameAndBody(given[0], accessapi.RequireSecondFactor{Required: required}))
 			if err != nil {
 				return fmt.Errorf("update account %s: %w", given[0], err)
 			}
@@ -155,7 +158,7 @@ The command asks for confirmation; without a terminal, --yes is required.`,
 					return err
 				}
 			}
-			x, err := c.ResetSecondFactor(ctx, given[0])
+			x, err := c.Call(ctx, accessapi.ResetSecondFactor, wire.Name{Name: given[0]})
 			if err != nil {
 				return fmt.Errorf("reset second factor of %s: %w", given[0], err)
 			}

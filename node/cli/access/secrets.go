@@ -10,6 +10,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/keyapi"
 )
 
 func newSecrets(a *app) *cobra.Command {
@@ -25,7 +27,7 @@ encrypted with each.`,
   signalbox secrets rotate
   signalbox secrets -o json | jq -r '.keys[] | select(.missing) | .id'`,
 	}, newSecretsRotate(a)), a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-		s, err := c.Secrets(ctx)
+		s, err := c.Call(ctx, keyapi.ListSecrets, wire.None{})
 		if err != nil {
 			return fmt.Errorf("list secrets: %w", err)
 		}
@@ -33,7 +35,7 @@ encrypted with each.`,
 	}))
 }
 
-func secretTables(o *screen.Screen, s client.Secrets) {
+func secretTables(o *screen.Screen, s keyapi.Secrets) {
 	missing := map[string]bool{}
 	var keys [][]screen.Cell
 	for _, k := range s.Keys {
@@ -118,8 +120,8 @@ code 1.`,
 
 // rotated is what a rotation tells scripts.
 type rotated struct {
-	client.Rotation
-	Forgotten []client.ForgottenKey `json:"forgotten,omitempty"`
+	keyapi.Rotation
+	Forgotten []keyapi.ForgottenKey `json:"forgotten,omitempty"`
 }
 
 func (r rotated) tell(o *screen.Screen) {
@@ -136,10 +138,10 @@ func (r rotated) tell(o *screen.Screen) {
 }
 
 // rotate asks for one part after the other until the rotation is finished.
-func (a *app) rotate(ctx context.Context, c *client.Client) (client.Rotation, error) {
-	var in client.RotateKeys
+func (a *app) rotate(ctx context.Context, c *client.Client) (keyapi.Rotation, error) {
+	var in keyapi.RotateKeys
 	for {
-		r, err := c.RotateKeys(ctx, in)
+		r, err := c.Call(ctx, keyapi.RotateKeysOp, wire.WithBody(in))
 		if err != nil {
 			return r, fmt.Errorf("rotate keys: %w", err)
 		}
@@ -159,8 +161,8 @@ func (a *app) rotate(ctx context.Context, c *client.Client) (client.Rotation, er
 }
 
 // forgetKeys takes the old keys away when that is really wanted.
-func (a *app) forgetKeys(ctx context.Context, c *client.Client, yes bool) ([]client.ForgottenKey, error) {
-	plan, err := c.ForgetKeys(ctx, client.ForgetKeys{DryRun: true})
+func (a *app) forgetKeys(ctx context.Context, c *client.Client, yes bool) ([]keyapi.ForgottenKey, error) {
+	plan, err := c.Call(ctx, keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{DryRun: true}))
 	if err != nil {
 		return nil, fmt.Errorf("delete old keys: %w", err)
 	}
@@ -180,7 +182,7 @@ func (a *app) forgetKeys(ctx context.Context, c *client.Client, yes bool) ([]cli
 			return nil, err
 		}
 	}
-	done, err := c.ForgetKeys(ctx, client.ForgetKeys{})
+	done, err := c.Call(ctx, keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{}))
 	if err != nil {
 		return nil, fmt.Errorf("delete old keys: %w", err)
 	}

@@ -9,9 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb/shellword"
 )
 
@@ -25,7 +26,7 @@ works after the account is deleted. The last use can lag by 10 minutes.`,
 		Example: `  signalbox accounts show ann`,
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.completeAccount(),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			access, err := c.AccountAccess(ctx, given[0])
+			access, err := c.Call(ctx, accessapi.ShowAccountAccess, wire.Name{Name: given[0]})
 			if err != nil {
 				return fmt.Errorf("list credentials of %s: %w", given[0], err)
 			}
@@ -38,7 +39,7 @@ works after the account is deleted. The last use can lag by 10 minutes.`,
 }
 
 func newAccountsSignOut(a *app) *cobra.Command {
-	var in api.SignOutAccount
+	var in accessapi.SignOutAccount
 	cmd := &cobra.Command{
 		Use: "sign-out NAME", Short: "Revoke all sessions and tokens of an account",
 		Long: `Permanently revokes an account's browser sessions, sign-ins, tokens and join
@@ -51,7 +52,7 @@ all tokens and join tokens derived from them.`,
   signalbox accounts sign-out ann --disable --created`,
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.completeAccount(),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			done, err := c.SignOutAccount(ctx, given[0], in)
+			done, err := c.Call(ctx, accessapi.SignOutAccountOp, wire.WithNameAndBody(given[0], in))
 			if err != nil {
 				return fmt.Errorf("sign out %s: %w", given[0], err)
 			}
@@ -70,7 +71,7 @@ all tokens and join tokens derived from them.`,
 	return cmd
 }
 
-func credentialTable(o *screen.Screen, tokens []api.Token) {
+func credentialTable(o *screen.Screen, tokens []accessapi.Token) {
 	var rows [][]screen.Cell
 	for _, t := range tokens {
 		rows = append(rows, screen.Row(t.ID, t.Kind, t.Account, string(t.Role), expiryCell(t), lastUseCell(t), t.Note))
@@ -78,7 +79,7 @@ func credentialTable(o *screen.Screen, tokens []api.Token) {
 	o.Table([]string{"ID", "KIND", "ACCOUNT", "ROLE", "EXPIRES", "LAST USE", "NOTE"}, rows)
 }
 
-func lastUseCell(t api.Token) screen.Cell {
+func lastUseCell(t accessapi.Token) screen.Cell {
 	if t.LastUsed == nil {
 		return screen.Text("-")
 	}
@@ -87,7 +88,7 @@ func lastUseCell(t api.Token) screen.Cell {
 
 // noteRemaining reports the tokens that a change of an account did not revoke.
 func (a *app) noteRemaining(ctx context.Context, c *client.Client, name string) {
-	access, err := c.AccountAccess(ctx, name)
+	access, err := c.Call(ctx, accessapi.ShowAccountAccess, wire.Name{Name: name})
 	if err != nil { // nothing remains, or the caller has lost access
 		return
 	}
@@ -104,7 +105,7 @@ func (a *app) noteRemaining(ctx context.Context, c *client.Client, name string) 
 	showProvisioned(a.Note, access.Accounts)
 }
 
-func showProvisioned(line func(string, ...any), accounts []api.ProvisionedAccount) {
+func showProvisioned(line func(string, ...any), accounts []accessapi.ProvisionedAccount) {
 	if len(accounts) > 0 {
 		line("Its user may know the passwords of these accounts. Review each with: signalbox accounts show NAME")
 	}

@@ -11,8 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -75,17 +78,17 @@ func withIdentityProviders(a *app, cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
-func (a *app) signInExternal(ctx context.Context, c *client.Client, identity string, device bool, given []string) (client.Me, error) {
+func (a *app) signInExternal(ctx context.Context, c *client.Client, identity string, device bool, given []string) (signinapi.Me, error) {
 	typ, err := providerType(ctx, c, identity)
 	if err != nil {
-		return client.Me{}, err
+		return signinapi.Me{}, err
 	}
 	password, err := a.providerPassword(typ, device, given)
 	switch {
 	case err != nil:
-		return client.Me{}, err
+		return signinapi.Me{}, err
 	case typ == odb.IdentityLDAP:
-		return c.SignIn(ctx, client.SignIn{Identity: identity, Account: given[0], Password: password, Token: true})
+		return c.Call(ctx, signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Identity: identity, Account: given[0], Password: password, Token: true}))
 	case device:
 		return c.SignInWithDevice(ctx, identity, a.showDeviceCode)
 	}
@@ -105,7 +108,7 @@ func (a *app) providerPassword(typ string, device bool, given []string) (string,
 	return "", nil
 }
 
-func (a *app) showDeviceCode(flow client.OIDCFlow) {
+func (a *app) showDeviceCode(flow base.OIDCFlow) {
 	a.Err.Line("Open %s and enter the code %s", screen.Clean(flow.URL), screen.Clean(flow.UserCode))
 }
 
@@ -118,11 +121,11 @@ func (a *app) browserOpener(ctx context.Context) func(url string) error {
 }
 
 func providerType(ctx context.Context, c *client.Client, name string) (string, error) {
-	all, err := c.IdentityProviders(ctx)
+	all, err := c.List(ctx, signinapi.ListIdentityProviders, wire.None{})
 	if err != nil {
 		return "", err
 	}
-	if i := slices.IndexFunc(all, func(p client.IdentityProvider) bool { return p.Name == name }); i >= 0 {
+	if i := slices.IndexFunc(all, func(p signinapi.IdentityProvider) bool { return p.Name == name }); i >= 0 {
 		return all[i].Type, nil
 	}
 	if len(all) == 0 {

@@ -8,6 +8,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -23,28 +25,28 @@ func (a *app) testSignIn(ctx context.Context, c *client.Client, identity string,
 	return command.Failf(command.ExitFailed, "test sign-in with %s: %s", identity, screen.Clean(report.Error))
 }
 
-func (a *app) requestSignInReport(ctx context.Context, c *client.Client, identity string, device bool, given []string) (client.SignInReport, error) {
-	definition, err := c.Definition(ctx, "identity", identity) // the public list omits disabled providers
+func (a *app) requestSignInReport(ctx context.Context, c *client.Client, identity string, device bool, given []string) (signinapi.SignInReport, error) {
+	definition, err := c.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "identity", Name: identity}) // the public list omits disabled providers
 	if err != nil {
-		return client.SignInReport{}, err
+		return signinapi.SignInReport{}, err
 	}
 	var spec struct{ Type string }
 	if err := json.Unmarshal(definition.Spec, &spec); err != nil {
-		return client.SignInReport{}, err
+		return signinapi.SignInReport{}, err
 	}
 	password, err := a.providerPassword(spec.Type, device, given)
 	switch {
 	case err != nil:
-		return client.SignInReport{}, err
+		return signinapi.SignInReport{}, err
 	case spec.Type == odb.IdentityLDAP:
-		return c.TestSignIn(ctx, identity, client.TestSignIn{Account: given[0], Password: password})
+		return c.TestSignIn(ctx, identity, signinapi.TestSignIn{Account: given[0], Password: password})
 	case device:
 		return c.TestSignInWithDevice(ctx, identity, a.showDeviceCode)
 	}
 	return c.TestSignInWithBrowser(ctx, identity, a.browserOpener(ctx))
 }
 
-func showSignInReport(o *screen.Screen, report client.SignInReport) {
+func showSignInReport(o *screen.Screen, report signinapi.SignInReport) {
 	var claims, groups [][]screen.Cell
 	for _, claim := range report.Claims {
 		claims = append(claims, screen.Row(claim.Source, claim.Name, claim.Value))

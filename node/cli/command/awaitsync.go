@@ -6,6 +6,9 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 const syncPollEvery = 200 * time.Millisecond
@@ -19,7 +22,7 @@ func AwaitSync(ctx context.Context, call func(func(*client.Client) error) error)
 	var revision int64
 	for {
 		err = call(func(c *client.Client) error {
-			s, err := c.Status(ctx)
+			s, err := c.Call(ctx, statusapi.GetStatus, wire.None{})
 			if err != nil {
 				return err
 			}
@@ -30,8 +33,8 @@ func AwaitSync(ctx context.Context, call func(func(*client.Client) error) error)
 			if synced = allUp && s.Level; synced || !allUp || revision == 0 {
 				return nil
 			}
-			nodes, err := c.Nodes(ctx)
-			synced = err == nil && !slices.ContainsFunc(nodes, func(n client.Node) bool { return n.Revision < revision })
+			nodes, err := c.List(ctx, statusapi.ListNodes, wire.None{})
+			synced = err == nil && !slices.ContainsFunc(nodes, func(n nodeapi.Node) bool { return n.Revision < revision })
 			return err
 		})
 		if synced {

@@ -9,6 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/odb"
 )
 
@@ -48,7 +51,7 @@ func (a *App) Ask(cmd *cobra.Command, question func(ctx context.Context, c *clie
 // kindNames returns the kinds of the cluster, or those that this program knows.
 func (a *App) kindNames(cmd *cobra.Command) []string {
 	words := a.Ask(cmd, func(ctx context.Context, c *client.Client) ([]string, error) {
-		kinds, err := c.Kinds(ctx)
+		kinds, err := c.List(ctx, definitionapi.ListKinds, wire.None{})
 		var out []string
 		for _, k := range kinds {
 			out = append(out, k.Name+"\t"+k.Title)
@@ -64,7 +67,7 @@ func (a *App) kindNames(cmd *cobra.Command) []string {
 // DefinitionNames returns those of one kind.
 func (a *App) DefinitionNames(cmd *cobra.Command, kind string) []string {
 	return a.Ask(cmd, func(ctx context.Context, c *client.Client) ([]string, error) {
-		defs, err := c.AllDefinitions(ctx, kind, client.Query{})
+		defs, err := c.AllDefinitions(ctx, definitionapi.ListDefinitionsInput{Kind: kind})
 		var out []string
 		for _, d := range defs {
 			out = append(out, d.Name)
@@ -75,7 +78,7 @@ func (a *App) DefinitionNames(cmd *cobra.Command, kind string) []string {
 
 func (a *App) serviceNames(cmd *cobra.Command) []string {
 	return a.Ask(cmd, func(ctx context.Context, c *client.Client) ([]string, error) {
-		services, err := c.Services(ctx)
+		services, err := c.List(ctx, serviceapi.ListServices, wire.None{})
 		var out []string
 		for _, s := range services {
 			out = append(out, s.Name+"\t"+s.Doc)

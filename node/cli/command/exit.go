@@ -70,7 +70,7 @@ func ExitCode(err error) int {
 	if _, ok := errors.AsType[*client.NotUpgraded](err); ok {
 		return ExitFailed
 	}
-	if p, ok := errors.AsType[*client.Problem](err); ok {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
 		return problemCode(p)
 	}
 	if errors.Is(err, client.ErrUnreachable) {
@@ -90,13 +90,13 @@ func ExitCode(err error) int {
 
 // problemCode goes by the problem's code. A status alone decides only when there
 // is no code: then something between us and the node has answered.
-func problemCode(p *client.Problem) int {
+func problemCode(p *api.Problem) int {
 	switch p.Code {
-	case client.CodeNotFound, "service_not_found", "topic.no_subscription":
+	case api.CodeNotFound, "service_not_found", "topic.no_subscription":
 		return ExitNotFound
-	case client.CodeConflict, client.CodePrecondition:
+	case api.CodeConflict, api.CodePrecondition:
 		return ExitConflict
-	case client.CodeUnauthorized, client.CodeForbidden, client.CodeSecondFactor, client.CodeEnrollment:
+	case api.CodeUnauthorized, api.CodeForbidden, api.CodeSecondFactor, api.CodeEnrollment:
 		return ExitNotAllowed
 	case "":
 	default:
@@ -120,7 +120,7 @@ func advice(err error) string {
 	if _, ok := errors.AsType[*client.NotUpgraded](err); ok {
 		return "run the command on an upgraded node, or upgrade this one; signalbox nodes lists the versions"
 	}
-	if p, ok := errors.AsType[*client.Problem](err); ok {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
 		return problemAdvice(p)
 	}
 	switch {
@@ -132,21 +132,21 @@ func advice(err error) string {
 	return ""
 }
 
-func problemAdvice(p *client.Problem) string {
+func problemAdvice(p *api.Problem) string {
 	switch {
-	case p.Code == client.CodeUnauthorized:
+	case p.Code == api.CodeUnauthorized:
 		return "pass a valid token in SIGNALBOX_TOKEN or --token, or use --dir DIR on the node's host"
-	case p.Code == client.CodeForbidden:
+	case p.Code == api.CodeForbidden:
 		return "use a token with a sufficient role (signalbox access create --role ROLE)"
-	case p.Code == client.CodeConflict && len(p.Current) > 0:
+	case p.Code == api.CodeConflict && len(p.Current) > 0:
 		return "review the current version and retry; nothing was changed"
 	case p.RetryAfter > 0 && strings.Contains(p.Detail, "odb group"):
 		return fmt.Sprintf("again in %s", p.RetryAfter)
-	case p.Code == client.CodeUnavailable && p.RetryAfter > 0 && (strings.Contains(p.Detail, "ODB") || strings.Contains(p.Detail, "quorum")):
+	case p.Code == api.CodeUnavailable && p.RetryAfter > 0 && (strings.Contains(p.Detail, "ODB") || strings.Contains(p.Detail, "quorum")):
 		return fmt.Sprintf("again in %s; if a replicated ODB remains unavailable, see signalbox odb group", p.RetryAfter)
 	case p.RetryAfter > 0:
 		return fmt.Sprintf("again in %s", p.RetryAfter)
-	case p.Code == client.CodeInternal && p.CID != "":
+	case p.Code == api.CodeInternal && p.CID != "":
 		return "signalbox trace " + p.CID + ", or signalbox logs --cid " + p.CID
 	}
 	return ""
@@ -156,7 +156,7 @@ func problemAdvice(p *client.Problem) string {
 func (a *App) Report(err error) int {
 	text := err.Error()
 	var details []string
-	if p, ok := errors.AsType[*client.Problem](err); ok {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
 		text, details = splitProblem(text, p)
 	}
 	if errors.Is(err, context.Canceled) {
@@ -180,7 +180,7 @@ func (a *App) Report(err error) int {
 
 // splitProblem takes the list of faults out of the one-line message of a problem
 // and returns it as lines.
-func splitProblem(text string, p *client.Problem) (string, []string) {
+func splitProblem(text string, p *api.Problem) (string, []string) {
 	var details []string
 	short := *p
 	short.Errors, short.Messages = nil, nil

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
@@ -22,23 +23,23 @@ func TestExitCodes(t *testing.T) {
 		"plain":                     {errors.New("x"), 1},
 		"usage":                     {Usagef("x"), 2},
 		"wrapped usage":             {fmt.Errorf("y: %w", Usagef("x")), 2},
-		"not found":                 {&client.Problem{Status: 404, Code: client.CodeNotFound}, 3},
-		"operation not found":       {&client.NotUpgraded{Problem: &client.Problem{Status: 404, Code: client.CodeNotFound}}, 1},
-		"service not found":         {&client.Problem{Status: 404, Code: "service_not_found"}, 3},
-		"a service's own 404":       {&client.Problem{Status: 404, Code: "order.unknown"}, 1},
-		"conflict":                  {&client.Problem{Status: 409, Code: client.CodeConflict}, 4},
-		"version needed":            {&client.Problem{Status: 428, Code: client.CodePrecondition}, 4},
-		"a service's own 409":       {&client.Problem{Status: 409, Code: "order.exists"}, 1},
-		"no token":                  {&client.Problem{Status: 401, Code: client.CodeUnauthorized}, 5},
-		"role too low":              {&client.Problem{Status: 403, Code: client.CodeForbidden}, 5},
-		"a service's own 403":       {&client.Problem{Status: 403, Code: "credit.refused"}, 1},
-		"invalid":                   {&client.Problem{Status: 422, Code: client.CodeInvalid}, 1},
-		"build":                     {&client.Problem{Status: 422, Code: client.CodeBuild}, 1},
-		"internal":                  {&client.Problem{Status: 500, Code: client.CodeInternal}, 1},
-		"database away":             {&client.Problem{Status: 503, Code: client.CodeUnavailable}, 1},
-		"a proxy's 502":             {&client.Problem{Status: 502}, 6},
-		"a proxy's 403":             {&client.Problem{Status: 403}, 5},
-		"a stranger's 404":          {&client.Problem{Status: 404}, 1},
+		"not found":                 {&api.Problem{Status: 404, Code: api.CodeNotFound}, 3},
+		"operation not found":       {&client.NotUpgraded{Problem: &api.Problem{Status: 404, Code: api.CodeNotFound}}, 1},
+		"service not found":         {&api.Problem{Status: 404, Code: "service_not_found"}, 3},
+		"a service's own 404":       {&api.Problem{Status: 404, Code: "order.unknown"}, 1},
+		"conflict":                  {&api.Problem{Status: 409, Code: api.CodeConflict}, 4},
+		"version needed":            {&api.Problem{Status: 428, Code: api.CodePrecondition}, 4},
+		"a service's own 409":       {&api.Problem{Status: 409, Code: "order.exists"}, 1},
+		"no token":                  {&api.Problem{Status: 401, Code: api.CodeUnauthorized}, 5},
+		"role too low":              {&api.Problem{Status: 403, Code: api.CodeForbidden}, 5},
+		"a service's own 403":       {&api.Problem{Status: 403, Code: "credit.refused"}, 1},
+		"invalid":                   {&api.Problem{Status: 422, Code: api.CodeInvalid}, 1},
+		"build":                     {&api.Problem{Status: 422, Code: api.CodeBuild}, 1},
+		"internal":                  {&api.Problem{Status: 500, Code: api.CodeInternal}, 1},
+		"database away":             {&api.Problem{Status: 503, Code: api.CodeUnavailable}, 1},
+		"a proxy's 502":             {&api.Problem{Status: 502}, 6},
+		"a proxy's 403":             {&api.Problem{Status: 403}, 5},
+		"a stranger's 404":          {&api.Problem{Status: 404}, 1},
 		"unreachable":               {&client.Unreachable{URL: "https://x", Err: errors.New("refused")}, 6},
 		"wrapped unreachable":       {fmt.Errorf("list: %w", &client.Unreachable{URL: "https://x", Err: errors.New("refused")}), 6},
 		"local file not found":      {odb.Errorf(odb.NotFound, "read", "x", "no such file"), 3},
@@ -65,27 +66,27 @@ func TestReport(t *testing.T) {
 		"many lines":  {errors.Join(errors.New("a"), errors.New("b")), "error: a\n  b\n"},
 		"interrupted": {fmt.Errorf("list: %w", context.Canceled), "error: interrupted\n"},
 		"faults of the input": {
-			fmt.Errorf("set channel/x: %w", &client.Problem{
-				Status: 422, Code: client.CodeInvalid, Detail: "the spec is not valid",
+			fmt.Errorf("set channel/x: %w", &api.Problem{
+				Status: 422, Code: api.CodeInvalid, Detail: "the spec is not valid",
 				Errors: []odb.Fault{{Pointer: "/path", Message: "is missing"}, {Message: "two"}},
 			}),
 			"error: set channel/x: the spec is not valid\n  /path: is missing\n  two\n",
 		},
 		"no token": {
-			fmt.Errorf("get status: %w", &client.Problem{Status: 401, Code: client.CodeUnauthorized, Detail: "no token"}),
+			fmt.Errorf("get status: %w", &api.Problem{Status: 401, Code: api.CodeUnauthorized, Detail: "no token"}),
 			"error: get status: no token\ntry: pass a valid token in SIGNALBOX_TOKEN or --token, or use --dir DIR on the node's host\n",
 		},
 		"not upgraded": {
-			&client.NotUpgraded{Host: "n3:8183", Problem: &client.Problem{Status: 404, Code: client.CodeNotFound, Detail: "unknown path"}},
+			&client.NotUpgraded{Host: "n3:8183", Problem: &api.Problem{Status: 404, Code: api.CodeNotFound, Detail: "unknown path"}},
 			"error: the node at n3:8183 is not upgraded yet, and its release does not have this operation\n" +
 				"try: run the command on an upgraded node, or upgrade this one; signalbox nodes lists the versions\n",
 		},
 		"too many": {
-			&client.Problem{Status: 429, Code: client.CodeTooMany, Detail: "too many", RetryAfter: 5 * time.Second},
+			&api.Problem{Status: 429, Code: api.CodeTooMany, Detail: "too many", RetryAfter: 5 * time.Second},
 			"error: too many\ntry: again in 5s\n",
 		},
 		"internal": {
-			&client.Problem{Status: 500, Code: client.CodeInternal, Detail: "it broke", CID: "abc"},
+			&api.Problem{Status: 500, Code: api.CodeInternal, Detail: "it broke", CID: "abc"},
 			"error: it broke\ntry: signalbox trace abc, or signalbox logs --cid abc\n",
 		},
 		"unknown authority": {

@@ -4,13 +4,13 @@ import (
 	"fmt"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/placementapi"
 )
 
 // ODBPromise says in a sentence what the nodes that keep the ODB can and cannot promise now;
 // revision is that of the configuration in force.
-func ODBPromise(g client.ODBGroup, revision int64) string {
+func ODBPromise(g placementapi.ODBGroup, revision int64) string {
 	nodes := 0
 	var silent []string
 	for _, m := range g.Members {
@@ -47,7 +47,7 @@ func ODBPromise(g client.ODBGroup, revision int64) string {
 }
 
 // ODBStyle is how urgent that is.
-func ODBStyle(g client.ODBGroup) screen.Style {
+func ODBStyle(g placementapi.ODBGroup) screen.Style {
 	switch {
 	case !g.Majority:
 		return screen.Red

@@ -5,8 +5,11 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 // applyFlags are the flags of apply.
@@ -23,8 +26,8 @@ type applyFlags struct {
 
 // appliedOutput is the JSON output of apply without --merge.
 type appliedOutput struct {
-	api.Applied
-	Verification *api.CallVerification `json:"verification,omitempty"`
+	revisionapi.Applied
+	Verification *promotionapi.CallVerification `json:"verification,omitempty"`
 }
 
 func (a *app) apply(ctx context.Context, c *client.Client, f *applyFlags, given []string) error {
@@ -34,7 +37,7 @@ func (a *app) apply(ctx context.Context, c *client.Client, f *applyFlags, given 
 	if f.verifyFor < 0 || f.verifyFor > time.Hour {
 		return command.Usagef("--verify-for must be between 0 and 1h")
 	}
-	if f.accept != "" && (f.verifyFor == 0 || f.accept != api.NotVerified && f.accept != api.VerificationFailed) {
+	if f.accept != "" && (f.verifyFor == 0 || f.accept != promotionapi.NotVerified && f.accept != promotionapi.VerificationFailed) {
 		return command.Usagef("--accept requires --verify-for, and must be not_verified or failed")
 	}
 	if f.acceptPartial && !f.rehearse {
@@ -47,11 +50,11 @@ func (a *app) apply(ctx context.Context, c *client.Client, f *applyFlags, given 
 	if f.merge {
 		return a.applyMerge(ctx, c, f, in)
 	}
-	request := client.ApplyRequest{
+	request := projectapi.ApplyRequest{
 		Documents: in.documents, Packages: in.packages, FromFolder: in.packages != nil, Source: in.source, Local: in.local,
 		Prune: f.prune, Reason: f.reason, Revision: f.revision, Force: f.force,
 	}
-	applied, err := c.Apply(ctx, request)
+	applied, err := c.Call(ctx, projectapi.Apply, wire.WithBody(request))
 	if err != nil {
 		return in.failed("apply", err)
 	}
@@ -59,8 +62,10 @@ func (a *app) apply(ctx context.Context, c *client.Client, f *applyFlags, given 
 		a.warnOfCode(in, pkg.Warnings)
 	}
 	applied.Changes, applied.Warnings = command.NotNil(applied.Changes), append(applied.Warnings, in.warnings...)
-	verify := func() (*api.CallVerification, error) { return a.verify(ctx, c, f, in, applied) }
-	return a.showAndVerify(f, verify, func(v *api.CallVerification) error { return a.showApplied(appliedOutput{applied, v}, "applied") })
+	verify := func() (*promotionapi.CallVerification, error) { return a.verify(ctx, c, f, in, applied) }
+	return a.showAndVerify(f, verify, func(v *promotionapi.CallVerification) error {
+		return a.showApplied(appliedOutput{applied, v}, "applied")
+	})
 }
 
 func (a *app) applyMerge(ctx context.Context, c *client.Client, f *applyFlags, in input) error {
@@ -74,16 +79,16 @@ func (a *app) applyMerge(ctx context.Context, c *client.Client, f *applyFlags, i
 		}
 		request.Digest, request.Revision = rehearsed.Digest, rehearsed.Revision
 	}
-	merged, err := c.Merge(ctx, request)
+	merged, err := c.Call(ctx, promotionapi.MergeOp, wire.WithBody(request))
 	if f.rehearse && command.ExitCode(err) == command.ExitConflict {
 		return command.Failf(command.ExitFailed, "apply: the rehearsed plan is outdated; nothing was changed: %w", err).Trying("repeat the command")
 	}
 	if err != nil {
 		return a.mergeFailed(in, "apply", err)
 	}
-	applied := api.Applied{Revision: merged.Revision, Changes: merged.Changes}
-	verify := func() (*api.CallVerification, error) { return a.verify(ctx, c, f, in, applied) }
-	return a.showAndVerify(f, verify, func(v *api.CallVerification) error {
+	applied := revisionapi.Applied{Revision: merged.Revision, Changes: merged.Changes}
+	verify := func() (*promotionapi.CallVerification, error) { return a.verify(ctx, c, f, in, applied) }
+	return a.showAndVerify(f, verify, func(v *promotionapi.CallVerification) error {
 		return a.showMerge(in, mergeOutput{Merge: merged, Rehearsal: rehearsed.Rehearsal, Verification: v})
 	})
 }

@@ -6,14 +6,14 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
 
 // changeTable writes changes with what they change, field by field.
-func changeTable(o *screen.Screen, changes []client.Change) {
+func changeTable(o *screen.Screen, changes []revisionapi.Change) {
 	for _, c := range changes {
 		sign, st := opSign(c.Op)
 		name := screen.Clean(c.Kind + "/" + c.Name)
@@ -65,16 +65,16 @@ func valueText(raw json.RawMessage) string {
 }
 
 // countChanges summarizes planned changes: "2 creates, 1 delete".
-func countChanges(changes []client.Change) string {
+func countChanges(changes []revisionapi.Change) string {
 	return countByOp(changes, screen.Plural)
 }
 
 // countApplied summarizes completed changes: "2 created, 1 deleted".
-func countApplied(changes []client.Change) string {
+func countApplied(changes []revisionapi.Change) string {
 	return countByOp(changes, func(n int, op string) string { return fmt.Sprintf("%d %sd", n, op) })
 }
 
-func countByOp(changes []client.Change, format func(n int, op string) string) string {
+func countByOp(changes []revisionapi.Change, format func(n int, op string) string) string {
 	counts := map[odb.Op]int{}
 	for _, c := range changes {
 		counts[c.Op]++
@@ -89,7 +89,7 @@ func countByOp(changes []client.Change, format func(n int, op string) string) st
 }
 
 // changedTo writes the outcome of a change set.
-func (a *app) changedTo(applied client.Applied, verb string) error {
+func (a *app) changedTo(applied revisionapi.Applied, verb string) error {
 	return a.showApplied(appliedOutput{Applied: applied}, verb)
 }
 

@@ -9,8 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/definitionapi"
 )
 
 type deleteFlags struct {
@@ -44,14 +46,14 @@ Without a terminal, such an MQTT channel requires --yes.`,
 }
 
 func (a *app) delete(ctx context.Context, c *client.Client, kind, name string, flags deleteFlags) error {
-	d, err := c.Definition(ctx, kind, name)
+	d, err := c.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: kind, Name: name})
 	if err != nil {
 		return lookFor(fmt.Errorf("delete %s/%s: %w", kind, name, err), kind)
 	}
 	if err := a.confirmBufferLoss(ctx, c, d, flags.yes); err != nil {
 		return err
 	}
-	refs, _ := c.References(ctx, kind, name) // only for messages, so a failure must not block the deletion
+	refs, _ := c.List(ctx, definitionapi.ListReferences, definitionapi.Key{Kind: kind, Name: name}) // only for messages, so a failure must not block the deletion
 	applied, err := c.DeleteDefinition(ctx, d, flags.reason)
 	if err != nil {
 		err = fmt.Errorf("delete %s: %w", d.Key(), err)
@@ -68,8 +70,8 @@ func (a *app) delete(ctx context.Context, c *client.Client, kind, name string, f
 }
 
 // withReferrers adds to a conflict who refers to the definition, when that is why.
-func withReferrers(refs []client.Reference, kind, name string, conflict error) error {
-	refs = slices.DeleteFunc(refs, func(r client.Reference) bool { return r.Code != "" }) // code does not block a deletion
+func withReferrers(refs []api.Reference, kind, name string, conflict error) error {
+	refs = slices.DeleteFunc(refs, func(r api.Reference) bool { return r.Code != "" }) // code does not block a deletion
 	if len(refs) == 0 {
 		return conflict
 	}

@@ -8,6 +8,8 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/backlog"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -34,7 +36,7 @@ func (a *app) confirmBufferLoss(ctx context.Context, c *client.Client, d odb.Def
 }
 
 func bufferedCount(ctx context.Context, c *client.Client, name string) (count int64, known bool) {
-	consumers, err := c.Consumers(ctx)
+	consumers, err := c.Call(ctx, channelapi.ListConsumers, wire.None{})
 	if err != nil {
 		return 0, false
 	}

@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 func newDiff(a *app) *cobra.Command {
@@ -58,7 +59,7 @@ func parseRevision(s string) (int64, error) {
 // completeRevision completes the newest revisions with their reasons.
 func (a *app) completeRevision(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 	words := a.Ask(cmd, func(ctx context.Context, c *client.Client) ([]string, error) {
-		l, err := c.History(ctx, client.HistoryQuery{Limit: 20})
+		l, err := c.Call(ctx, revisionapi.History, revisionapi.HistoryInput{Limit: 20})
 		var out []string
 		for _, r := range l.Items {
 			out = append(out, strconv.FormatInt(r.Revision, 10)+"\t"+r.Reason)

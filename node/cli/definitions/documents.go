@@ -7,18 +7,18 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
 // readDocuments reads the files of definitions that paths mean: a file, a folder
 // (every .yaml, .yml and .json file in it and below, hidden ones left out) or -
 // for standard input.
-func (a *app) readDocuments(paths []string) ([]client.Document, error) {
+func (a *app) readDocuments(paths []string) ([]projectapi.Document, error) {
 	in := a.NewInput()
-	var docs []client.Document
+	var docs []projectapi.Document
 	var empty []string
 	var total, definitions int
 	for _, p := range paths {
@@ -50,7 +50,7 @@ func (a *app) readDocuments(paths []string) ([]client.Document, error) {
 			if !odb.HasDocument(text) {
 				empty = append(empty, f)
 			}
-			docs = append(docs, client.Document{Name: strings.ToValidUTF8(filepath.ToSlash(f), "?"), Text: text})
+			docs = append(docs, projectapi.Document{Name: strings.ToValidUTF8(filepath.ToSlash(f), "?"), Text: text})
 		}
 	}
 	for _, f := range empty {

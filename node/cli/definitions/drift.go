@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	projects "signalbox.internal/node/internal/ops/project"
@@ -29,11 +28,11 @@ exit code is 0 whether or not there are changes.`,
   signalbox drift -o json | jq '.items | length'`,
 		Args: command.Args(0, 0, ""), Annotations: map[string]string{command.NeedsNoChild: "yes"},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			drift, err := c.Drift(ctx)
+			drift, err := c.Call(ctx, promotionapi.GetDrift, wire.None{})
 			if err != nil {
 				return fmt.Errorf("read drift: %w", err)
 			}
-			return a.Show(drift, func(o *screen.Screen) { driftText(o, drift) })
+			return a.Show(drift.Drift, func(o *screen.Screen) { driftText(o, drift.Drift) })
 		}),
 	}
 	cmd.AddCommand(newDiscardDrift(a))
@@ -54,17 +53,17 @@ The command shows the changes and asks for confirmation. Without a terminal,
 		Args: command.Args(1, 1, "KIND/NAME"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			const op = "discard the local changes of"
-			drift, err := c.Drift(ctx)
+			drift, err := c.Call(ctx, promotionapi.GetDrift, wire.None{})
 			if err != nil {
 				return fmt.Errorf("read drift: %w", err)
 			}
-			i := slices.IndexFunc(drift.Items, func(item api.DriftItem) bool { return item.Kind+"/"+item.Name == given[0] })
+			i := slices.IndexFunc(drift.Items, func(item promotionapi.DriftItem) bool { return item.Kind+"/"+item.Name == given[0] })
 			if i < 0 {
 				return odb.Errorf(odb.NotFound, op, given[0], "it has none; signalbox drift lists the changed items")
 			}
-			return a.undo(op+" "+given[0], flags, func(r api.RevertRequest) (api.Merge, error) {
+			return a.undo(op+" "+given[0], flags, func(r promotionapi.RevertRequest) (promotionapi.Merge, error) {
 				request := promotionapi.DiscardRequest{TargetID: drift.Items[i].TargetID, Answers: r.Answers, DryRun: r.DryRun, Digest: r.Digest, Reason: r.Reason}
-				return client.Call(ctx, c, promotionapi.DiscardDrift, wire.Body[promotionapi.DiscardRequest]{Body: request})
+				return c.Call(ctx, promotionapi.DiscardDrift, wire.WithBody(request))
 			})
 		}),
 	}
@@ -72,7 +71,7 @@ The command shows the changes and asks for confirmation. Without a terminal,
 	return cmd
 }
 
-func driftText(o *screen.Screen, drift api.Drift) {
+func driftText(o *screen.Screen, drift promotionapi.Drift) {
 	for _, p := range drift.Promotions {
 		text := "promoted from " + cmp.Or(p.SourceName, p.Source, "a project without an ID")
 		if p.SourceRevision != 0 {

@@ -10,6 +10,8 @@ import (
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/project/folder"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // exportedProject is the JSON output of export --project.
@@ -22,7 +24,7 @@ type exportedProject struct {
 
 // exportProject writes the cluster's project to a folder. It downloads everything first.
 func (a *app) exportProject(ctx context.Context, c *client.Client, dir string, keys []string, overwrite bool) error {
-	p, err := c.PartialProject(ctx, keys...)
+	p, err := c.Call(ctx, projectapi.ExportProject, projectapi.ExportProjectInput{Definition: keys})
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
 	}
@@ -31,7 +33,7 @@ func (a *app) exportProject(ctx context.Context, c *client.Client, dir string, k
 		if len(pkg.Services) == 0 {
 			return fmt.Errorf("export: the cluster lists no service for the package %s", pkg.Package)
 		}
-		src, err := c.Source(ctx, pkg.Services[0], pkg.Hash)
+		src, err := c.Call(ctx, serviceapi.ShowSource, serviceapi.ShowSourceInput{Name: pkg.Services[0], Hash: pkg.Hash})
 		if err != nil {
 			return fmt.Errorf("export: read package %s: %w", pkg.Package, err)
 		}

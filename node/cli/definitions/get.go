@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/odb"
 )
 
@@ -25,7 +26,7 @@ prints the admin API representation, including the ID and version.`,
   signalbox get outgoing erp -o json | jq .spec.url`,
 		Args: command.Args(2, 2, "KIND and NAME"), ValidArgsFunction: a.CompleteDefinition,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			d, err := c.Definition(ctx, given[0], given[1])
+			d, err := c.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: given[0], Name: given[1]})
 			if err != nil {
 				return lookFor(fmt.Errorf("get %s/%s: %w", given[0], given[1], err), given[0])
 			}

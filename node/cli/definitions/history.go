@@ -11,11 +11,13 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 func newHistory(a *app) *cobra.Command {
-	var q client.HistoryQuery
+	var q revisionapi.HistoryInput
 	var since string
+	var before int64
 	cmd := &cobra.Command{
 		Use: "history [KIND [NAME]]", Short: "Show the history of configuration changes",
 		Long: `Lists revisions, newest first, with their changes, author, time and reason. Pass
@@ -35,8 +37,11 @@ each change field by field.`,
 			if q.From, err = command.SinceTime(since, time.Now()); err != nil {
 				return err
 			}
-			if len(given) == 2 && (q.Actor != "" || q.Search != "" || since != "") {
+			if len(given) == 2 && (q.Actor != "" || q.Q != "" || since != "") {
 				return command.Usagef("--actor, --search and --since cannot be used with a NAME")
+			}
+			if before != 0 {
+				q.Before = &before
 			}
 			revisions, err := history(ctx, c, q, given)
 			if err != nil {
@@ -45,32 +50,31 @@ each change field by field.`,
 			return a.Show(command.NotNil(revisions), func(o *screen.Screen) { historyTable(o, revisions, q.Diff) })
 		}),
 	}
-	cmd.Flags().IntVar(&q.Limit, "limit", 20, "maximum number of revisions, up to 1000")
-	cmd.Flags().Int64Var(&q.Before, "before", 0, "show only revisions before this one, for paging")
+	cmd.Flags().IntVar((*int)(&q.Limit), "limit", 20, "maximum number of revisions, up to 1000")
+	cmd.Flags().Int64Var(&before, "before", 0, "show only revisions before this one, for paging")
 	cmd.Flags().StringVar(&q.Actor, "actor", "", "filter by account")
-	cmd.Flags().StringVar(&q.Search, "search", "", "filter by text in the actor, reason or KIND/NAME")
+	cmd.Flags().StringVar(&q.Q, "search", "", "filter by text in the actor, reason or KIND/NAME")
 	cmd.Flags().StringVar(&since, "since", "", "show only revisions newer than this time or duration")
 	cmd.Flags().BoolVar(&q.Diff, "diff", false, "show what changed in each definition")
 	return cmd
 }
 
-func history(ctx context.Context, c *client.Client, q client.HistoryQuery, given []string) ([]client.Revision, error) {
+func history(ctx context.Context, c *client.Client, q revisionapi.HistoryInput, given []string) ([]revisionapi.Revision, error) {
 	if len(given) == 2 {
-		q.Diff = false // there it comes unasked
-		l, err := c.DefinitionHistory(ctx, given[0], given[1], q)
+		l, err := c.Call(ctx, revisionapi.DefinitionHistory, revisionapi.DefinitionHistoryInput{Kind: given[0], Name: given[1], Page: q.Page})
 		return l.Items, err
 	}
 	if len(given) == 1 {
 		q.Kind = given[0]
 	}
-	l, err := c.History(ctx, q)
+	l, err := c.Call(ctx, revisionapi.History, q)
 	return l.Items, err
 }
 
 // shownChanges is how many changes a row of the history names.
 const shownChanges = 3
 
-func historyTable(o *screen.Screen, revisions []client.Revision, diff bool) {
+func historyTable(o *screen.Screen, revisions []revisionapi.Revision, diff bool) {
 	if diff {
 		historyDiffs(o, revisions)
 		return
@@ -82,7 +86,7 @@ func historyTable(o *screen.Screen, revisions []client.Revision, diff bool) {
 	o.Table([]string{"REVISION", "TIME", "BY", "CHANGES", "REASON"}, rows)
 }
 
-func changesText(changes []client.LoggedChange) string {
+func changesText(changes []revisionapi.LoggedChange) string {
 	var parts []string
 	for i, c := range changes {
 		if i == shownChanges {
@@ -94,14 +98,14 @@ func changesText(changes []client.LoggedChange) string {
 	return strings.Join(parts, ", ")
 }
 
-func actorText(r client.Revision) string {
+func actorText(r revisionapi.Revision) string {
 	if r.Source == "" {
 		return r.Actor
 	}
 	return r.Actor + " (" + r.Source + ")"
 }
 
-func historyDiffs(o *screen.Screen, revisions []client.Revision) {
+func historyDiffs(o *screen.Screen, revisions []revisionapi.Revision) {
 	for i, r := range revisions {
 		if i > 0 {
 			o.Line("")
@@ -111,11 +115,11 @@ func historyDiffs(o *screen.Screen, revisions []client.Revision) {
 			o.Line("  %s", screen.Clean(r.Reason))
 		}
 		for _, c := range r.Changes {
-			ch := client.Change{Op: c.Op, Kind: c.Kind, Name: c.Name, Diff: c.Diff}
+			ch := revisionapi.Change{Op: c.Op, Kind: c.Kind, Name: c.Name, Diff: c.Diff}
 			if c.OldName != "" {
 				ch.Name, ch.NewName = c.OldName, c.Name
 			}
-			changeTable(o, []client.Change{ch})
+			changeTable(o, []revisionapi.Change{ch})
 		}
 	}
 }

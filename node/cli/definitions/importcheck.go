@@ -8,9 +8,12 @@ import (
 	"strings"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/importer"
 	"signalbox.internal/node/internal/importer/zato"
 	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,7 +21,7 @@ import (
 func (p *project) check(ctx context.Context, c *client.Client) error {
 	files := p.files()
 	files[checkFile] = p.checkFileContent()
-	checked, err := c.Check(ctx, client.CheckRequest{Packages: []client.Package{client.NewPackage(p.found.Name, files)}})
+	checked, err := c.List(ctx, serviceapi.CheckPackages, wire.WithBody(serviceapi.CheckRequest{Packages: []api.Package{api.NewPackage(p.found.Name, files)}}))
 	if err != nil {
 		return fmt.Errorf("check the code: %w", err)
 	}
@@ -27,12 +30,12 @@ func (p *project) check(ctx context.Context, c *client.Client) error {
 	}
 	p.checked = checked[0]
 	// The import may point the definition to another service. If it does not, the plan fails.
-	p.checked.Messages = slices.DeleteFunc(p.checked.Messages, func(m client.BuildMessage) bool { return m.Code == engine.MessageServiceInUse })
+	p.checked.Messages = slices.DeleteFunc(p.checked.Messages, func(m api.BuildMessage) bool { return m.Code == engine.MessageServiceInUse })
 	return nil
 }
 
 // located returns a message with the path that the user would type.
-func (p *project) located(m client.BuildMessage) client.BuildMessage {
+func (p *project) located(m api.BuildMessage) api.BuildMessage {
 	if name, ok := strings.CutPrefix(m.File, checkFile+"/"); ok {
 		m.File = p.userConfig[name].path
 	} else if m.File != "" {
@@ -41,8 +44,8 @@ func (p *project) located(m client.BuildMessage) client.BuildMessage {
 	return m
 }
 
-func (p *project) allLocated(messages []client.BuildMessage) []client.BuildMessage {
-	out := make([]client.BuildMessage, len(messages))
+func (p *project) allLocated(messages []api.BuildMessage) []api.BuildMessage {
+	out := make([]api.BuildMessage, len(messages))
 	for i, m := range messages {
 		out[i] = p.located(m)
 	}
@@ -56,7 +59,7 @@ func (p *project) code() *zato.Code {
 		code.Services = append(code.Services, s.Name)
 		for _, use := range s.Calls {
 			if use.Kind == "cache" {
-				code.Caches = append(code.Caches, zato.CacheUse{Name: use.Name, File: p.located(client.BuildMessage{File: use.File}).File, Line: use.Line})
+				code.Caches = append(code.Caches, zato.CacheUse{Name: use.Name, File: p.located(api.BuildMessage{File: use.File}).File, Line: use.Line})
 			}
 		}
 	}
@@ -70,12 +73,12 @@ var readsAuthorization = regexp.MustCompile(`(?i)HTTP_AUTHORIZATION|http\.header
 
 // importedCode is the code in the result of an import.
 type importedCode struct {
-	Package  string                `json:"package"`
-	Hash     string                `json:"hash"` // empty if the code has errors
-	Changed  bool                  `json:"changed"`
-	Services []string              `json:"services"`
-	Warnings []client.BuildMessage `json:"warnings"`
-	Errors   []client.BuildMessage `json:"errors,omitempty"` // they prevent the import
+	Package  string             `json:"package"`
+	Hash     string             `json:"hash"` // empty if the code has errors
+	Changed  bool               `json:"changed"`
+	Services []string           `json:"services"`
+	Warnings []api.BuildMessage `json:"warnings"`
+	Errors   []api.BuildMessage `json:"errors,omitempty"` // they prevent the import
 }
 
 // complete adds the project's user_config, and the files and services that it skips, to a conversion.
@@ -90,7 +93,7 @@ func (p *project) complete(result *importer.Result, current []odb.Definition) *i
 			Remedy: "if the services do not need it, omit it with --exclude PATTERN; otherwise copy code into the project, and data to a folder in python_paths",
 		})
 	}
-	out := &importedCode{Package: p.checked.Package, Services: p.code().Services, Errors: p.allLocated(p.checked.Messages), Warnings: []client.BuildMessage{}}
+	out := &importedCode{Package: p.checked.Package, Services: p.code().Services, Errors: p.allLocated(p.checked.Messages), Warnings: []api.BuildMessage{}}
 	created := p.usesOfImported(*report)
 	for _, w := range p.checked.Warnings {
 		switch at := p.located(w); {

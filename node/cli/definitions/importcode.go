@@ -10,10 +10,10 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/odb"
 )
 
@@ -25,7 +25,7 @@ type project struct {
 	notes   []string
 
 	userConfig map[string]iniFile // by name
-	checked    client.CheckedPackage
+	checked    serviceapi.CheckedPackage
 }
 
 // splitProject separates the project's folder or Python file from the enmasse files.

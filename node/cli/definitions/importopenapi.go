@@ -14,10 +14,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/cli/skeleton"
 	"signalbox.internal/node/internal/importer/openapi"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/generatorapi"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -72,7 +77,7 @@ func (im *openAPIImport) run(ctx context.Context, file, dir string) error {
 	if err != nil {
 		return err
 	}
-	generated, err := openapi.Generate(client.GenerateClientRequest{Name: im.name, Document: document})
+	generated, err := openapi.Generate(generatorapi.GenerateClientRequest{Name: im.name, Document: document})
 	if err != nil {
 		return err
 	}
@@ -95,7 +100,7 @@ func (im *openAPIImport) run(ctx context.Context, file, dir string) error {
 
 // checkClientTarget reports whether dir is missing or empty. It fails if the client would
 // replace a file that was not generated.
-func checkClientTarget(dir string, generated client.GeneratedClient) (isNew bool, err error) {
+func checkClientTarget(dir string, generated generatorapi.GeneratedClient) (isNew bool, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return false, command.FileError(dir, err)
@@ -120,7 +125,7 @@ func checkClientTarget(dir string, generated client.GeneratedClient) (isNew bool
 }
 
 // writeClient writes a client, and for a new package also its example. It returns the names of the files.
-func writeClient(dir string, generated client.GeneratedClient, isNew bool) ([]string, error) {
+func writeClient(dir string, generated generatorapi.GeneratedClient, isNew bool) ([]string, error) {
 	sources := map[string]string{}
 	if isNew {
 		sources = generated.Example
@@ -136,11 +141,11 @@ func (im *openAPIImport) createConnection(ctx context.Context, documentURL strin
 		return "", err
 	}
 	defer c.Close()
-	existing, err := c.Definition(ctx, "outgoing", im.name)
+	existing, err := c.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: im.name})
 	if err == nil {
 		return "unchanged", im.checkExisting(existing)
 	}
-	if problem, ok := errors.AsType[*client.Problem](err); !ok || problem.Code != client.CodeNotFound {
+	if problem, ok := errors.AsType[*api.Problem](err); !ok || problem.Code != api.CodeNotFound {
 		return "", err
 	}
 	if im.url = cmp.Or(im.url, documentURL); im.url == "" {
@@ -152,9 +157,9 @@ func (im *openAPIImport) createConnection(ctx context.Context, documentURL strin
 // lacksHTTPSetting reports whether a member of the cluster does not know a boolean setting of HTTP connections.
 func lacksHTTPSetting(ctx context.Context, c *client.Client, name string) bool {
 	probe := `{kind: outgoing, name: import-probe, spec: {url: "https://example.invalid", ` + name + `: true}}`
-	_, err := c.Plan(ctx, client.PlanRequest{Documents: []client.Document{{Name: "probe.yaml", Text: probe}}})
-	problem, ok := errors.AsType[*client.Problem](err)
-	return ok && problem.Code == client.CodeInvalid
+	_, err := c.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: []projectapi.Document{{Name: "probe.yaml", Text: probe}}}))
+	problem, ok := errors.AsType[*api.Problem](err)
+	return ok && problem.Code == api.CodeInvalid
 }
 
 func (im *openAPIImport) create(ctx context.Context, c *client.Client) error {
@@ -166,7 +171,7 @@ func (im *openAPIImport) create(ctx context.Context, c *client.Client) error {
 	if err != nil {
 		return fmt.Errorf("encode connection: %w", err)
 	}
-	written, err := c.CreateDefinition(ctx, "outgoing", client.CreateDefinition{Name: im.name, Spec: spec, Reason: "import from an OpenAPI document"})
+	written, err := c.Call(ctx, definitionapi.CreateDefinitionOp, definitionapi.CreateDefinitionInput{Kind: "outgoing", Body: definitionapi.CreateDefinition{Name: im.name, Spec: spec, Reason: "import from an OpenAPI document"}})
 	im.a.warnProblems(written.Problems)
 	return err
 }
@@ -185,7 +190,7 @@ func (im *openAPIImport) checkExisting(existing odb.Definition) error {
 	return nil
 }
 
-func (im *openAPIImport) show(generated client.GeneratedClient, dir string, files []string, connection string) error {
+func (im *openAPIImport) show(generated generatorapi.GeneratedClient, dir string, files []string, connection string) error {
 	for _, warning := range generated.Warnings {
 		im.a.Warn("%s", warning)
 	}

@@ -5,10 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/importer"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
@@ -82,8 +83,8 @@ func grouped[T any](items []T, key func(T) string) (groups [][]T) {
 	return groups
 }
 
-func showChanges(o *screen.Screen, changes []client.Change) {
-	section(o, screen.Bold, "Changes", changes, func(c client.Change) {
+func showChanges(o *screen.Screen, changes []revisionapi.Change) {
+	section(o, screen.Bold, "Changes", changes, func(c revisionapi.Change) {
 		sign, style := opSign(c.Op)
 		o.Paragraph(style, "  "+sign+" ", string(c.Op)+" "+c.Kind+"/"+c.Name)
 		if c.Op == odb.Delete || c.Kind == "service" { // the summary has the package's version
@@ -135,8 +136,8 @@ func showSkipped(o *screen.Screen, style screen.Style, title string, objects []i
 }
 
 // showWarnings has one section for each code of a message. It omits columns, which most checks do not know.
-func showWarnings(o *screen.Screen, warnings []client.BuildMessage) {
-	byCode := map[string][]client.BuildMessage{}
+func showWarnings(o *screen.Screen, warnings []api.BuildMessage) {
+	byCode := map[string][]api.BuildMessage{}
 	codes := []string{"api", "not_deployed", "environment", "path", "user_config", ""}
 	titles := []string{
 		"Unsupported API", "Classes that are not deployed", "Environment variables that the code needs",
@@ -153,8 +154,8 @@ func showWarnings(o *screen.Screen, warnings []client.BuildMessage) {
 }
 
 // showMessages writes each text once, with all its places.
-func showMessages(o *screen.Screen, style screen.Style, title string, messages []client.BuildMessage) {
-	section(o, style, title, grouped(messages, func(m client.BuildMessage) string { return m.Text }), func(group []client.BuildMessage) {
+func showMessages(o *screen.Screen, style screen.Style, title string, messages []api.BuildMessage) {
+	section(o, style, title, grouped(messages, func(m api.BuildMessage) string { return m.Text }), func(group []api.BuildMessage) {
 		o.Paragraph(screen.Plain, "  - ", group[0].String())
 		var places []string
 		for _, m := range group[1:] {

@@ -12,8 +12,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/internal/importer"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
@@ -42,13 +47,13 @@ func (im *importRun) flags(cmd *cobra.Command) {
 // imported is the result: the report, and what became of the definitions.
 type imported struct {
 	importer.Report
-	Revision int64           `json:"revision,omitempty"`
-	Changes  []client.Change `json:"changes"`
-	DryRun   bool            `json:"dry_run,omitempty"`
-	File     string          `json:"file,omitempty"`
-	Running  bool            `json:"running,omitempty"`
-	Problems []odb.Problem   `json:"problems,omitempty"`
-	Code     *importedCode   `json:"code,omitempty"`
+	Revision int64                `json:"revision,omitempty"`
+	Changes  []revisionapi.Change `json:"changes"`
+	DryRun   bool                 `json:"dry_run,omitempty"`
+	File     string               `json:"file,omitempty"`
+	Running  bool                 `json:"running,omitempty"`
+	Problems []odb.Problem        `json:"problems,omitempty"`
+	Code     *importedCode        `json:"code,omitempty"`
 }
 
 // run converts, and applies the definitions or writes them to a file. current is nil when
@@ -122,7 +127,7 @@ func (a *app) serviceNames(file string, list []string) (map[string]string, error
 func allDefinitions(ctx context.Context, c *client.Client) ([]odb.Definition, error) {
 	all := []odb.Definition{}
 	for _, kind := range odb.KindNames() {
-		defs, err := c.AllDefinitions(ctx, kind, client.Query{})
+		defs, err := c.AllDefinitions(ctx, definitionapi.ListDefinitionsInput{Kind: kind})
 		if err != nil {
 			return nil, fmt.Errorf("list %s: %w", kind, err)
 		}
@@ -133,11 +138,11 @@ func allDefinitions(ctx context.Context, c *client.Client) ([]odb.Definition, er
 
 // apply applies the documents and the code in one revision, or shows what that would change.
 func (im *importRun) apply(ctx context.Context, c *client.Client, result importer.Result, current []odb.Definition) error {
-	out := imported{Changes: []client.Change{}, DryRun: im.dryRun}
-	var request client.ApplyRequest
+	out := imported{Changes: []revisionapi.Change{}, DryRun: im.dryRun}
+	var request projectapi.ApplyRequest
 	if im.code != nil {
 		out.Code = im.code.complete(&result, current)
-		request.Packages = []client.Package{client.NewPackage(im.code.found.Name, im.code.files())}
+		request.Packages = []api.Package{api.NewPackage(im.code.found.Name, im.code.files())}
 	}
 	out.Report = result.Report
 	if err := odb.CheckCount(len(result.Documents)); err != nil {
@@ -148,13 +153,13 @@ func (im *importRun) apply(ctx context.Context, c *client.Client, result importe
 		if err != nil {
 			return fmt.Errorf("write definitions: %w", err)
 		}
-		request.Documents = []client.Document{{Name: "import", Text: string(text)}}
+		request.Documents = []projectapi.Document{{Name: "import", Text: string(text)}}
 	}
 	if out.failed() || len(request.Documents)+len(request.Packages) == 0 {
 		return im.done(out)
 	}
 	err := im.send(ctx, c, request, &out)
-	if problem, ok := errors.AsType[*client.Problem](err); ok && len(problem.Messages) > 0 && im.code != nil {
+	if problem, ok := errors.AsType[*api.Problem](err); ok && len(problem.Messages) > 0 && im.code != nil {
 		out.Code.Errors = im.code.allLocated(problem.Messages)
 	} else if err != nil {
 		return fmt.Errorf("import: %w", err)
@@ -163,9 +168,9 @@ func (im *importRun) apply(ctx context.Context, c *client.Client, result importe
 }
 
 // send plans or applies a request, and records the outcome.
-func (im *importRun) send(ctx context.Context, c *client.Client, request client.ApplyRequest, out *imported) error {
+func (im *importRun) send(ctx context.Context, c *client.Client, request projectapi.ApplyRequest, out *imported) error {
 	if im.dryRun {
-		plan, err := c.Plan(ctx, client.PlanRequest{Documents: command.NotNil(request.Documents), Packages: request.Packages})
+		plan, err := c.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: command.NotNil(request.Documents), Packages: request.Packages}))
 		out.Revision, out.Changes = plan.Revision, command.NotNil(plan.Changes)
 		for _, p := range plan.Packages {
 			out.Code.Hash, out.Code.Changed = p.Hash, p.Changed
@@ -173,7 +178,7 @@ func (im *importRun) send(ctx context.Context, c *client.Client, request client.
 		return err
 	}
 	request.Documents, request.Reason = command.NotNil(request.Documents), im.why()
-	applied, err := c.Apply(ctx, request)
+	applied, err := c.Call(ctx, projectapi.Apply, wire.WithBody(request))
 	out.Revision, out.Changes, out.Running, out.Problems = applied.Revision, command.NotNil(applied.Changes), applied.Running, applied.Problems
 	for _, p := range applied.Packages {
 		out.Code.Hash, out.Code.Changed = p.Hash, p.Changed
@@ -210,5 +215,5 @@ func (im *importRun) write(result importer.Result) error {
 	if err = errors.Join(err, file.Close()); err != nil {
 		return fmt.Errorf("write %s: %w", im.to, err)
 	}
-	return im.done(imported{Report: result.Report, Changes: []client.Change{}, File: im.to})
+	return im.done(imported{Report: result.Report, Changes: []revisionapi.Change{}, File: im.to})
 }

@@ -5,17 +5,17 @@ import (
 	"fmt"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/importer"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
 )
 
 // servicesInTests warns about the test files that also define services.
-func (p *project) servicesInTests() (warnings []client.BuildMessage) {
+func (p *project) servicesInTests() (warnings []api.BuildMessage) {
 	for _, name := range (engine.Source{Files: p.found.Files}).PythonTests() {
 		if engine.HasZatoService(p.found.Files[name]) {
-			m := client.BuildMessage{
+			m := api.BuildMessage{
 				Package: p.checked.Package, File: p.found.Path(name),
 				Text: "the services of this file are not deployed, because it is a test file; to deploy them, move them to a file that is not named test_*.py or *_test.py",
 			}
@@ -27,7 +27,7 @@ func (p *project) servicesInTests() (warnings []client.BuildMessage) {
 }
 
 // missingTargets warns where the code names a service or a topic that is unavailable after the import.
-func (p *project) missingTargets(documents []odb.Document, current []odb.Definition) (warnings []client.BuildMessage) {
+func (p *project) missingTargets(documents []odb.Document, current []odb.Definition) (warnings []api.BuildMessage) {
 	services, topics := map[string]bool{}, map[string]bool{}
 	topicKey := func(name string) string { return strings.ToLower(importer.CleanName(name)) }
 	add := func(kind, name string, raw json.RawMessage) {
@@ -58,7 +58,7 @@ func (p *project) missingTargets(documents []odb.Document, current []odb.Definit
 	seen := map[position]bool{} // services can share code
 	for _, s := range p.checked.Services {
 		for _, use := range s.Calls {
-			at, m := position{use.File, use.Line, use.Column}, client.BuildMessage{Package: p.checked.Package, File: use.File, Line: use.Line, Column: use.Column}
+			at, m := position{use.File, use.Line, use.Column}, api.BuildMessage{Package: p.checked.Package, File: use.File, Line: use.Line, Column: use.Column}
 			switch {
 			case use.Name == "" || seen[at] || services[use.Name]:
 				continue

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/importer/soapclient"
+	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/odb"
 )
 
@@ -36,7 +37,7 @@ func (a *app) importWSDL(ctx context.Context, name, dir string) error {
 		return err
 	}
 	defer c.Close()
-	connection, err := c.Definition(ctx, "outgoing", name)
+	connection, err := c.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: name})
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/odb"
 )
 
@@ -25,13 +27,13 @@ kind's fields with their type, default and description. Use these fields with
 		Args: command.Args(0, 1, "KIND"), ValidArgsFunction: a.CompleteKind(false),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if len(given) == 1 {
-				k, err := c.Kind(ctx, given[0])
+				k, err := c.Call(ctx, definitionapi.ShowKind, definitionapi.ShowKindInput{Kind: given[0]})
 				if err != nil {
 					return lookFor(fmt.Errorf("get kind %s: %w", given[0], err), "")
 				}
 				return a.Show(k, func(o *screen.Screen) { kindTable(o, k) })
 			}
-			kinds, err := c.Kinds(ctx)
+			kinds, err := c.List(ctx, definitionapi.ListKinds, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list kinds: %w", err)
 			}
@@ -46,7 +48,7 @@ kind's fields with their type, default and description. Use these fields with
 	}
 }
 
-func kindTable(o *screen.Screen, k client.Kind) {
+func kindTable(o *screen.Screen, k definitionapi.Kind) {
 	o.Line("%s: %s", k.Name, k.Help)
 	o.Line("")
 	var rows [][]screen.Cell

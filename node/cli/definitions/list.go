@@ -11,11 +11,12 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/odb"
 )
 
 func newList(a *app) *cobra.Command {
-	var q client.Query
+	var q definitionapi.ListDefinitionsInput
 	cmd := &cobra.Command{
 		Use: "list KIND", Short: "List the definitions of a kind",
 		Long: `Lists the definitions of a kind with their main fields. All definitions are
@@ -31,30 +32,30 @@ are printed.`,
 				return lookFor(fmt.Errorf("list %s: %w", given[0], err), given[0])
 			}
 			if len(defs) == 0 {
-				a.Note("No %s definitions%s.", given[0], screen.Pick(q.Text == "", "", " with "+q.Text+" in it"))
+				a.Note("No %s definitions%s.", given[0], screen.Pick(q.Q == "", "", " with "+q.Q+" in it"))
 			}
 			return a.Show(command.NotNil(defs), func(o *screen.Screen) { definitionTable(o, given[0], defs) })
 		}),
 	}
-	cmd.Flags().StringVarP(&q.Text, "search", "s", "", "filter by text in the name or spec")
+	cmd.Flags().StringVarP(&q.Q, "search", "s", "", "filter by text in the name or spec")
 	cmd.Flags().StringVar(&q.Sort, "sort", "name", "sort by name, updated or version; use -updated for newest first")
-	cmd.Flags().IntVar(&q.Limit, "limit", 0, "maximum number of definitions; 0 means no limit")
+	cmd.Flags().IntVar((*int)(&q.Limit), "limit", 0, "maximum number of definitions; 0 means no limit")
 	_ = cmd.RegisterFlagCompletionFunc("sort", command.Fixed("name", "updated", "version", "-name", "-updated", "-version"))
 	return cmd
 }
 
-func listDefinitions(ctx context.Context, c *client.Client, kind string, q client.Query) ([]odb.Definition, error) {
+func listDefinitions(ctx context.Context, c *client.Client, kind string, q definitionapi.ListDefinitionsInput) ([]odb.Definition, error) {
 	if q.Limit < 0 {
 		return nil, command.Usagef("invalid --limit %d: must be 0 or greater", q.Limit)
 	}
-	want := q.Limit
-	q.Limit = min(want, 1000)
+	want := int(q.Limit)
+	q.Kind, q.Limit = kind, min(q.Limit, 1000)
 	if want == 0 {
-		return c.AllDefinitions(ctx, kind, q)
+		return c.AllDefinitions(ctx, q)
 	}
 	var all []odb.Definition
 	for {
-		l, err := c.Definitions(ctx, kind, q)
+		l, err := c.Call(ctx, definitionapi.ListDefinitions, q)
 		if err != nil {
 			return nil, err
 		}

@@ -16,6 +16,8 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	projects "signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,20 +28,20 @@ the project are copied, including renames. Changes on the cluster are retained,
 and so are its addresses, credentials and own settings. If both changed, nothing
 is applied and the exit code is 4; decide with --take or --keep.`
 
-func addAnswerFlags(cmd *cobra.Command, answers *api.MergeAnswers, taken string) {
+func addAnswerFlags(cmd *cobra.Command, answers *promotionapi.MergeAnswers, taken string) {
 	cmd.Flags().StringArrayVar(&answers.Take, "take", nil, "use "+taken+" value for KIND/NAME[/FIELD] or package/NAME; all settles conflicts only (repeatable)")
 	cmd.Flags().StringArrayVar(&answers.Keep, "keep", nil, "use the cluster's current value; accepts the same names as --take (repeatable)")
 }
 
-func (f *fileFlags) mergeRequest(in input) api.MergeRequest {
-	return api.MergeRequest{Source: *in.source, Documents: in.documents, Local: in.local, Packages: in.packages, FromFolder: true, Answers: f.answers, Prune: f.prune, Untracked: f.untracked}
+func (f *fileFlags) mergeRequest(in input) promotionapi.MergeRequest {
+	return promotionapi.MergeRequest{Source: *in.source, Documents: in.documents, Local: in.local, Packages: in.packages, FromFolder: true, Answers: f.answers, Prune: f.prune, Untracked: f.untracked}
 }
 
 // mergeOutput is the JSON output of a merge or revert.
 type mergeOutput struct {
-	api.Merge
-	Rehearsal    *rehearsalOutput      `json:"rehearsal,omitempty"`
-	Verification *api.CallVerification `json:"verification,omitempty"`
+	promotionapi.Merge
+	Rehearsal    *rehearsalOutput               `json:"rehearsal,omitempty"`
+	Verification *promotionapi.CallVerification `json:"verification,omitempty"`
 }
 
 func (a *app) planMerge(ctx context.Context, c *client.Client, files *fileFlags, in input) error {
@@ -52,8 +54,8 @@ func (a *app) planMerge(ctx context.Context, c *client.Client, files *fileFlags,
 
 // mergeFailed shows the plan that a rejection contains, if any, and returns the command's error.
 func (a *app) mergeFailed(in input, op string, err error) error {
-	var plan api.Merge
-	p, ok := errors.AsType[*client.Problem](err)
+	var plan promotionapi.Merge
+	p, ok := errors.AsType[*api.Problem](err)
 	if ok && json.Unmarshal(p.Details, &plan) == nil {
 		if err := a.showMerge(in, mergeOutput{Merge: plan}); err != nil {
 			return err
@@ -90,21 +92,21 @@ func (a *app) showMerge(in input, m mergeOutput) error {
 }
 
 // conflictHint suggests all only if it settles every conflict.
-func conflictHint(items []api.MergeItem) string {
+func conflictHint(items []promotionapi.MergeItem) string {
 	const byName = "add --take or --keep with the name of each conflict"
 	for _, item := range items {
 		switch {
-		case item.Action != api.MergeConflict:
-		case item.Cause == api.CauseOlder:
+		case item.Action != promotionapi.MergeConflict:
+		case item.Cause == promotionapi.CauseOlder:
 			return "use a newer export; for a downgrade, or if the source was restored from a backup, add --take source"
-		case item.Cause == api.CauseDuplicate, item.Cause == api.CauseSubscription:
+		case item.Cause == promotionapi.CauseDuplicate, item.Cause == promotionapi.CauseSubscription:
 			return byName + "; --take all does not apply to " + item.ID
 		}
 	}
 	return byName + ", or with all"
 }
 
-func (a *app) warnOfMerge(in input, m api.Merge) {
+func (a *app) warnOfMerge(in input, m promotionapi.Merge) {
 	for _, risk := range m.Risks {
 		a.Warn("%s", screen.Clean(risk.Message))
 	}
@@ -115,9 +117,9 @@ func (a *app) warnOfMerge(in input, m api.Merge) {
 	}
 }
 
-func mergeText(o *screen.Screen, m api.Merge) {
+func mergeText(o *screen.Screen, m promotionapi.Merge) {
 	for _, item := range m.Items {
-		if item.Action == api.MergeConflict {
+		if item.Action == promotionapi.MergeConflict {
 			itemText(o, screen.Red, "! conflict", item)
 			conflictingCode(o, item, m.Packages)
 		}
@@ -136,7 +138,7 @@ func mergeText(o *screen.Screen, m api.Merge) {
 }
 
 // mergeChanges writes the changes, with the versions of packages instead of each service's hash. Only a plan has diffs.
-func mergeChanges(o *screen.Screen, m api.Merge) {
+func mergeChanges(o *screen.Screen, m promotionapi.Merge) {
 	packages, changes := slices.Clone(m.Packages), slices.Clone(m.Changes)
 	if m.Applied {
 		for i := range packages {
@@ -151,12 +153,12 @@ func mergeChanges(o *screen.Screen, m api.Merge) {
 }
 
 // retainedText lists what is retained. Site fields always differ, so they are only counted unless the project changed them.
-func retainedText(o *screen.Screen, items []api.MergeItem) {
+func retainedText(o *screen.Screen, items []promotionapi.MergeItem) {
 	site := 0
 	for _, item := range items {
 		switch {
-		case item.Action != api.MergeRetain:
-		case (item.Cause == api.CauseSite || item.Cause == api.CauseSetting && item.Field != "") && !item.SourceChanged && item.Answer == "":
+		case item.Action != promotionapi.MergeRetain:
+		case (item.Cause == promotionapi.CauseSite || item.Cause == promotionapi.CauseSetting && item.Field != "") && !item.SourceChanged && item.Answer == "":
 			site++
 		default:
 			itemText(o, screen.Dim, "= retain", item)
@@ -167,7 +169,7 @@ func retainedText(o *screen.Screen, items []api.MergeItem) {
 	}
 }
 
-func conflictingCode(o *screen.Screen, item api.MergeItem, packages []api.PlannedPackage) {
+func conflictingCode(o *screen.Screen, item promotionapi.MergeItem, packages []projectapi.PlannedPackage) {
 	for _, p := range packages {
 		if item.ID == "package/"+p.Package {
 			for _, f := range p.Files {
@@ -177,41 +179,41 @@ func conflictingCode(o *screen.Screen, item api.MergeItem, packages []api.Planne
 	}
 }
 
-func itemText(o *screen.Screen, style screen.Style, label string, item api.MergeItem) {
+func itemText(o *screen.Screen, style screen.Style, label string, item promotionapi.MergeItem) {
 	o.Line("%s  %s", o.Paint(style, label+" "+screen.Clean(item.ID)), screen.Clean(causeText(item)+projects.Author(item.Changed)))
 	if item.Field != "" {
 		o.Line("    keep: %s  take: %s", valueText(item.Target), valueText(item.Source))
 	}
 }
 
-func causeText(item api.MergeItem) string {
+func causeText(item promotionapi.MergeItem) string {
 	switch deleted := item.Op == odb.Delete; {
-	case item.Action == api.MergeRetain && item.Answer != "":
+	case item.Action == promotionapi.MergeRetain && item.Answer != "":
 		return "as requested"
 	case item.Related == merge.RestoreKey:
 		return "was restored from a backup, so these changes may undo earlier promotions"
-	case deleted && item.Cause == api.CauseBoth:
+	case deleted && item.Cause == promotionapi.CauseBoth:
 		return "would be deleted, but was changed on this cluster"
-	case deleted && item.Cause == api.CauseNoOrigin:
+	case deleted && item.Cause == promotionapi.CauseNoOrigin:
 		return "deleted in the project, but it existed before its first recorded promotion"
-	case item.Op == odb.Create && item.Cause == api.CauseNoOrigin:
+	case item.Op == odb.Create && item.Cause == promotionapi.CauseNoOrigin:
 		return "does not exist on this cluster; --take creates it"
-	case item.Op == odb.Create && (item.Cause == api.CauseBoth || item.Cause == api.CauseTarget):
+	case item.Op == odb.Create && (item.Cause == promotionapi.CauseBoth || item.Cause == promotionapi.CauseTarget):
 		return "deleted on this cluster"
 	}
 	return map[string]string{
-		api.CauseTarget:       "changed on this cluster",
-		api.CauseBoth:         "also changed on this cluster",
-		api.CauseNoOrigin:     "differs, and no earlier promotion is recorded",
-		api.CauseSite:         "belongs to this cluster",
-		api.CauseSetting:      "a setting of this cluster",
-		api.CauseProtected:    "used by " + item.Related,
-		api.CauseDependency:   "an existing dependency",
-		api.CauseNotPruned:    "deleted in the project; --prune deletes it",
-		api.CauseShared:       "deleted in the project, but another source also promotes it",
-		api.CauseNoCode:       "not created, because its package is not deployed by this change",
-		api.CauseDuplicate:    "does the same work as " + item.Related + "; rename or delete that one, or answer this conflict by name",
-		api.CauseSubscription: "would end a subscription of the client; answer it by name",
-		api.CauseOlder:        cmp.Or(item.Related, "the project") + " was last changed in the source's revision " + string(item.Source) + ", but this cluster has received a change from its revision " + string(item.Target),
+		promotionapi.CauseTarget:       "changed on this cluster",
+		promotionapi.CauseBoth:         "also changed on this cluster",
+		promotionapi.CauseNoOrigin:     "differs, and no earlier promotion is recorded",
+		promotionapi.CauseSite:         "belongs to this cluster",
+		promotionapi.CauseSetting:      "a setting of this cluster",
+		promotionapi.CauseProtected:    "used by " + item.Related,
+		promotionapi.CauseDependency:   "an existing dependency",
+		promotionapi.CauseNotPruned:    "deleted in the project; --prune deletes it",
+		promotionapi.CauseShared:       "deleted in the project, but another source also promotes it",
+		promotionapi.CauseNoCode:       "not created, because its package is not deployed by this change",
+		promotionapi.CauseDuplicate:    "does the same work as " + item.Related + "; rename or delete that one, or answer this conflict by name",
+		promotionapi.CauseSubscription: "would end a subscription of the client; answer it by name",
+		promotionapi.CauseOlder:        cmp.Or(item.Related, "the project") + " was last changed in the source's revision " + string(item.Source) + ", but this cluster has received a change from its revision " + string(item.Target),
 	}[item.Cause]
 }

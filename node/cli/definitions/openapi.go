@@ -10,10 +10,11 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 func newOpenAPI(a *app) *cobra.Command {
-	var q client.ChannelsOpenAPIQuery
+	var q channelapi.DescribeChannelsInput
 	cmd := &cobra.Command{
 		Use: "openapi [CHANNEL]...", Short: "Describe HTTP channels as an OpenAPI document",
 		Long: `Prints an OpenAPI 3.1 document for all enabled HTTP channels, or for the given
@@ -27,8 +28,8 @@ It contains no credentials.`,
 			return a.CompleteDefinition(cmd, []string{"channel"}, prefix)
 		},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, channels []string) error {
-			q.Channels = channels
-			text, err := c.ChannelsOpenAPI(ctx, q)
+			q.Channel = channels
+			text, err := c.Fetch(ctx, channelapi.DescribeChannels, q)
 			if err != nil {
 				return fmt.Errorf("openapi: %w", err)
 			}

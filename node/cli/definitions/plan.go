@@ -6,9 +6,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 // fileFlags are the flags of the commands that read definitions from files.
@@ -18,7 +20,7 @@ type fileFlags struct {
 	prune     bool
 	merge     bool
 	untracked bool
-	answers   api.MergeAnswers
+	answers   promotionapi.MergeAnswers
 
 	rehearse     bool
 	reads        bool
@@ -92,8 +94,8 @@ the plan shows their changes as a unified diff.` + mergeLong + rehearseLong,
 			if files.merge {
 				return a.planMerge(ctx, c, &files, in)
 			}
-			request := client.PlanRequest{Documents: in.documents, Packages: in.packages, FromFolder: in.packages != nil, Source: in.source, Local: in.local, Prune: files.prune}
-			p, err := c.Plan(ctx, request)
+			request := projectapi.PlanRequest{Documents: in.documents, Packages: in.packages, FromFolder: in.packages != nil, Source: in.source, Local: in.local, Prune: files.prune}
+			p, err := c.Call(ctx, projectapi.PlanOp, wire.WithBody(request))
 			if err != nil {
 				return in.failed("plan", err)
 			}

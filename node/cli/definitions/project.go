@@ -8,22 +8,22 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/project/folder"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // input is what plan and apply send.
 type input struct {
-	documents []client.Document
-	packages  []client.Package // nil without --project
+	documents []projectapi.Document
+	packages  []api.Package // nil without --project
 	found     []deploy.Found
-	source    *api.ProjectSource // nil without --project
-	local     []string           // names of the documents that -f adds to a project
-	warnings  []string           // for the result
+	source    *projectapi.ProjectSource // nil without --project
+	local     []string                  // names of the documents that -f adds to a project
+	warnings  []string                  // for the result
 }
 
 // readProject reads a project folder and the definition files that are given in addition.
@@ -38,22 +38,22 @@ func (a *app) readProject(dir string, more []string, merges bool) (input, error)
 			a.Warn("%s is skipped, because it is not in definitions/; move it there or add it with -f", screen.Clean(file))
 		}
 	}
-	in := input{documents: []client.Document{}, packages: []client.Package{}, found: contents.Packages, source: &contents.Source}
+	in := input{documents: []projectapi.Document{}, packages: []api.Package{}, found: contents.Packages, source: &contents.Source}
 	if err := contents.SourceErr; err != nil {
 		if merges {
 			return in, command.Failf(command.ExitFailed, "read project %s: %w", dir, err)
 		}
 		in.source, in.warnings = nil, []string{"the promotion is not recorded, because " + err.Error()}
 	}
-	var unbundled []client.BuildMessage
+	var unbundled []api.BuildMessage
 	for _, f := range contents.Packages {
-		in.packages = append(in.packages, client.NewPackage(f.Name, f.Files))
+		in.packages = append(in.packages, api.NewPackage(f.Name, f.Files))
 		for _, m := range f.Errors {
-			unbundled = append(unbundled, client.BuildMessage{Package: f.Name, File: m.File, Line: m.Line, Column: m.Column, Text: m.Text})
+			unbundled = append(unbundled, api.BuildMessage{Package: f.Name, File: m.File, Line: m.Line, Column: m.Column, Text: m.Text})
 		}
 	}
 	if len(unbundled) > 0 {
-		return in, in.failed("read project", &client.Problem{Messages: unbundled})
+		return in, in.failed("read project", &api.Problem{Messages: unbundled})
 	}
 	if paths := slices.Concat(contents.DefinitionFiles, more); len(paths) > 0 {
 		in.documents, err = a.readDocuments(paths)
@@ -77,7 +77,7 @@ func sameFile(a, b string) bool {
 }
 
 // located returns a compiler message with the path of its file in the project.
-func (in input) located(m client.BuildMessage) string {
+func (in input) located(m api.BuildMessage) string {
 	i := slices.IndexFunc(in.found, func(f deploy.Found) bool { return f.Name == m.Package })
 	if i < 0 || m.File == "" {
 		return "package " + m.Package + ": " + m.String()
@@ -88,7 +88,7 @@ func (in input) located(m client.BuildMessage) string {
 
 // failed returns the error of a command, with the places of any compiler errors.
 func (in input) failed(op string, err error) error {
-	p, ok := errors.AsType[*client.Problem](err)
+	p, ok := errors.AsType[*api.Problem](err)
 	if !ok || len(p.Messages) == 0 {
 		return fmt.Errorf("%s: %w", op, err)
 	}
@@ -99,14 +99,14 @@ func (in input) failed(op string, err error) error {
 	return command.Failf(command.ExitFailed, "%s: the code has %s; nothing was changed\n%s", op, screen.Plural(len(lines), "error"), strings.Join(lines, "\n"))
 }
 
-func (a *app) warnOfCode(in input, warnings []client.BuildMessage) {
+func (a *app) warnOfCode(in input, warnings []api.BuildMessage) {
 	for _, m := range warnings {
 		a.Warn("%s", screen.Clean(in.located(m)))
 	}
 }
 
 // sourceDiffs writes the changes of the packages in unified format.
-func sourceDiffs(o *screen.Screen, packages []client.PlannedPackage) {
+func sourceDiffs(o *screen.Screen, packages []projectapi.PlannedPackage) {
 	for _, p := range packages {
 		switch {
 		case !p.Changed:
@@ -122,7 +122,7 @@ func sourceDiffs(o *screen.Screen, packages []client.PlannedPackage) {
 	}
 }
 
-func fileDiff(o *screen.Screen, path string, f client.FileChange) {
+func fileDiff(o *screen.Screen, path string, f projectapi.FileChange) {
 	o.Line("%s", o.Paint(screen.Bold, "--- "+screen.Pick(f.Op == "create", "/dev/null", "a/"+path)))
 	o.Line("%s", o.Paint(screen.Bold, "+++ "+screen.Pick(f.Op == "delete", "/dev/null", "b/"+path)))
 	if f.Note != "" {

@@ -8,8 +8,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/definitionapi"
 )
 
 func newReferences(a *app) *cobra.Command {
@@ -22,7 +24,7 @@ name it. Names computed at run time and services written in Go are not detected.
 		Args: command.Args(2, 2, "KIND and NAME"), ValidArgsFunction: a.CompleteDefinition,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			kind, name := given[0], given[1]
-			refs, err := c.References(ctx, kind, name)
+			refs, err := c.List(ctx, definitionapi.ListReferences, definitionapi.Key{Kind: kind, Name: name})
 			if err != nil {
 				return lookFor(fmt.Errorf("list references to %s/%s: %w", kind, name, err), kind)
 			}
@@ -41,7 +43,7 @@ name it. Names computed at run time and services written in Go are not detected.
 }
 
 // warnCodeUses reports the code that still names a definition after it was deleted or renamed.
-func (a *app) warnCodeUses(refs []client.Reference, kind, name string) {
+func (a *app) warnCodeUses(refs []api.Reference, kind, name string) {
 	for _, r := range refs {
 		if r.Code != "" {
 			a.Warn("service %s still uses %s/%s at %s; change the code, or undo this with: signalbox rollback", screen.Clean(r.Name), kind, screen.Clean(name), screen.Clean(r.Code))

@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb/backoff"
 )
@@ -41,13 +41,13 @@ type rehearsalOutput struct {
 }
 
 // planAndRehearse plans a merge. If requested, it rehearses a plan that has changes, and neither conflicts nor errors.
-func (a *app) planAndRehearse(ctx context.Context, c *client.Client, f *fileFlags, request api.MergeRequest) (out mergeOutput, err error) {
-	if out.Merge, err = c.PlanMerge(ctx, request); err != nil || !f.rehearse || out.Conflicts+len(out.Errors) > 0 || len(out.Changes) == 0 {
+func (a *app) planAndRehearse(ctx context.Context, c *client.Client, f *fileFlags, request promotionapi.MergeRequest) (out mergeOutput, err error) {
+	if out.Merge, err = c.Call(ctx, promotionapi.PlanMerge, wire.WithBody(request)); err != nil || !f.rehearse || out.Conflicts+len(out.Errors) > 0 || len(out.Changes) == 0 {
 		return out, err
 	}
 	request.Digest, request.Revision = out.Digest, out.Revision
 	start := wire.Body[rehearsalapi.Request]{Body: rehearsalapi.Request{Merge: &request, WithoutReads: new(!f.reads)}}
-	r, err := client.Call(ctx, c, rehearsalapi.StartRehearsal, start)
+	r, err := c.Call(ctx, rehearsalapi.StartRehearsal, start)
 	if err != nil {
 		return out, err
 	}
@@ -68,7 +68,7 @@ func (a *app) awaitRehearsal(ctx context.Context, c *client.Client, r rehearsala
 	for pause := 20 * time.Millisecond; r.State == rehearsalapi.Running; pause = min(2*pause, maxPollInterval) {
 		backoff.Sleep(ctx, pause)
 		var err error
-		if r, err = client.Call(ctx, c, rehearsalapi.ShowRehearsal, id); err != nil {
+		if r, err = c.Call(ctx, rehearsalapi.ShowRehearsal, id); err != nil {
 			a.cancelRehearsal(ctx, c, id)
 			if ctx.Err() != nil {
 				return r, ctx.Err()
@@ -86,7 +86,7 @@ func (a *app) awaitRehearsal(ctx context.Context, c *client.Client, r rehearsala
 func (a *app) cancelRehearsal(ctx context.Context, c *client.Client, id rehearsalapi.IDInput) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cancelTimeout)
 	defer cancel()
-	if _, err := client.Call(ctx, c, rehearsalapi.CancelRehearsal, id); err != nil {
+	if _, err := c.Call(ctx, rehearsalapi.CancelRehearsal, id); err != nil {
 		a.Warn("cannot cancel the rehearsal, which stops at its time limit: %s", screen.Clean(err.Error()))
 		return
 	}
@@ -94,7 +94,7 @@ func (a *app) cancelRehearsal(ctx context.Context, c *client.Client, id rehearsa
 }
 
 // passRehearsal returns a rehearsed plan that may be applied. It shows any other, and returns the command's error.
-func (a *app) passRehearsal(ctx context.Context, c *client.Client, f *applyFlags, in input, request api.MergeRequest) (mergeOutput, error) {
+func (a *app) passRehearsal(ctx context.Context, c *client.Client, f *applyFlags, in input, request promotionapi.MergeRequest) (mergeOutput, error) {
 	plan, err := a.planAndRehearse(ctx, c, &f.fileFlags, request)
 	if err != nil {
 		return plan, a.mergeFailed(in, "apply", err)

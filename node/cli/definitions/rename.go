@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/definitionapi"
 )
 
 func newRename(a *app) *cobra.Command {
@@ -25,12 +26,12 @@ occurrence. To rename a service, change its name in the code and deploy it.`,
 		Args: command.Args(3, 3, "KIND, NAME and NEWNAME"), ValidArgsFunction: a.CompleteDefinition,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			kind, name, to := given[0], given[1], given[2]
-			d, err := c.Definition(ctx, kind, name)
+			d, err := c.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: kind, Name: name})
 			if err != nil {
 				return lookFor(fmt.Errorf("rename %s/%s: %w", kind, name, err), kind)
 			}
-			refs, _ := c.References(ctx, kind, name) // only for warnings
-			w, err := c.RenameDefinition(ctx, d, client.RenameDefinition{Name: to, Reason: reason})
+			refs, _ := c.List(ctx, definitionapi.ListReferences, definitionapi.Key{Kind: kind, Name: name}) // only for warnings
+			w, err := c.RenameDefinition(ctx, d, definitionapi.RenameDefinition{Name: to, Reason: reason})
 			if err != nil {
 				return fmt.Errorf("rename %s/%s: %w", kind, name, err)
 			}

@@ -7,8 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 func newRevert(a *app) *cobra.Command {
@@ -31,9 +32,9 @@ The command shows the changes and asks for confirmation. Without a terminal,
 			if err != nil {
 				return err
 			}
-			return a.undo(fmt.Sprintf("revert revision %d", revision), flags, func(request api.RevertRequest) (api.Merge, error) {
+			return a.undo(fmt.Sprintf("revert revision %d", revision), flags, func(request promotionapi.RevertRequest) (promotionapi.Merge, error) {
 				request.Revision = revision
-				return c.Revert(ctx, request)
+				return c.Call(ctx, promotionapi.Revert, wire.WithBody(request))
 			})
 		}),
 	}
@@ -43,7 +44,7 @@ The command shows the changes and asks for confirmation. Without a terminal,
 
 // undoFlags are the flags of the commands that undo changes in a new revision.
 type undoFlags struct {
-	request     api.RevertRequest
+	request     promotionapi.RevertRequest
 	yes, dryRun bool
 }
 
@@ -55,7 +56,7 @@ func (f *undoFlags) add(cmd *cobra.Command, taken string) {
 }
 
 // undo shows the plan that send returns, and sends the request again once the user has confirmed it.
-func (a *app) undo(op string, f undoFlags, send func(api.RevertRequest) (api.Merge, error)) error {
+func (a *app) undo(op string, f undoFlags, send func(promotionapi.RevertRequest) (promotionapi.Merge, error)) error {
 	request := f.request
 	request.DryRun = f.dryRun || !f.yes
 	result, err := send(request)

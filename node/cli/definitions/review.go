@@ -33,7 +33,7 @@ The command exits with 4 if the setting is already decided.`,
 			}
 			kind, name := given[0], given[1]
 			in := definitionapi.ReviewSettingInput{Kind: kind, Name: name, Body: definitionapi.SettingDecision{Adopt: adopt}}
-			w, err := client.Call(ctx, c, definitionapi.ReviewSetting, in)
+			w, err := c.Call(ctx, definitionapi.ReviewSetting, in)
 			if err != nil {
 				return fmt.Errorf("review %s/%s: %w", kind, name, err)
 			}

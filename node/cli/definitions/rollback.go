@@ -8,6 +8,8 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 func newRollback(a *app) *cobra.Command {
@@ -35,7 +37,7 @@ Without a terminal, --yes is required.`,
 			if err != nil {
 				return err
 			}
-			plan, err := c.Rollback(ctx, client.RollbackRequest{Revision: rev, DryRun: true})
+			plan, err := c.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: rev, DryRun: true}))
 			if err != nil {
 				return fmt.Errorf("roll back to revision %d: %w", rev, err)
 			}
@@ -50,7 +52,7 @@ Without a terminal, --yes is required.`,
 					return err
 				}
 			}
-			applied, err := c.Rollback(ctx, client.RollbackRequest{Revision: rev, Reason: reason})
+			applied, err := c.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: rev, Reason: reason}))
 			if err != nil {
 				return fmt.Errorf("roll back to revision %d: %w", rev, err)
 			}

@@ -11,8 +11,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/deviceapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textfile"
 )
@@ -86,7 +90,7 @@ func (s *setter) runWithCertificate(ctx context.Context, given []string) error {
 	if s.kind != "outgoing" {
 		return command.Usagef("set %s: --generate-certificate applies only to outgoing connections of type opcua", s.key())
 	}
-	pair, err := s.c.GenerateClientCertificate(ctx, s.name)
+	pair, err := s.c.Call(ctx, deviceapi.GenerateClientCertificate, wire.Name{Name: s.name})
 	if err != nil {
 		return fmt.Errorf("generate a certificate for %s: %w", s.key(), err)
 	}
@@ -108,7 +112,7 @@ func (s *setter) run(ctx context.Context, given []string) error {
 		}
 		edits = append(edits, e)
 	}
-	kind, err := s.c.Kind(ctx, s.kind)
+	kind, err := s.c.Call(ctx, definitionapi.ShowKind, definitionapi.ShowKindInput{Kind: s.kind})
 	if err != nil {
 		return lookFor(fmt.Errorf("get kind %s: %w", s.kind, err), "")
 	}
@@ -124,7 +128,7 @@ func (s *setter) run(ctx context.Context, given []string) error {
 
 // current returns the definition as it is; version 0 when there is none.
 func (s *setter) current(ctx context.Context) (odb.Definition, error) {
-	d, err := s.c.Definition(ctx, s.kind, s.name)
+	d, err := s.c.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: s.kind, Name: s.name})
 	if command.ExitCode(err) == command.ExitNotFound {
 		return odb.Definition{Kind: s.kind, Name: s.name}, nil
 	}
@@ -244,7 +248,7 @@ func (s *setter) write(ctx context.Context, d odb.Definition) error {
 
 // removalsFor returns the edits that remove the fields that err rejects as inapplicable.
 func removalsFor(err error) string {
-	p, ok := errors.AsType[*client.Problem](err)
+	p, ok := errors.AsType[*api.Problem](err)
 	if !ok {
 		return ""
 	}
@@ -275,10 +279,10 @@ func (a *app) completeSet(cmd *cobra.Command, given []string, typed string) ([]s
 	if len(given) < 2 {
 		return a.CompleteDefinition(cmd, given, typed)
 	}
-	var kind client.Kind
+	var kind definitionapi.Kind
 	a.Ask(cmd, func(ctx context.Context, c *client.Client) ([]string, error) {
 		var err error
-		kind, err = c.Kind(ctx, given[0])
+		kind, err = c.Call(ctx, definitionapi.ShowKind, definitionapi.ShowKindInput{Kind: given[0]})
 		return nil, err
 	})
 	field, _, hasValue := strings.Cut(typed, "=")

@@ -14,12 +14,14 @@ import (
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb/backoff"
 )
 
 // showAndVerify shows what was applied, and verifies it if requested. JSON and YAML are written last, because they contain the result.
-func (a *app) showAndVerify(f *applyFlags, verify func() (*api.CallVerification, error), show func(*api.CallVerification) error) error {
+func (a *app) showAndVerify(f *applyFlags, verify func() (*promotionapi.CallVerification, error), show func(*promotionapi.CallVerification) error) error {
 	if f.verifyFor == 0 {
 		return show(nil)
 	}
@@ -36,15 +38,15 @@ func (a *app) showAndVerify(f *applyFlags, verify func() (*api.CallVerification,
 
 // verify returns an error unless the calls that a revision affects pass or the result is accepted.
 // Without changes, it verifies the project's latest promotion, as a repeated CI job needs, or else the cluster's.
-func (a *app) verify(ctx context.Context, c *client.Client, f *applyFlags, in input, applied api.Applied) (*api.CallVerification, error) {
+func (a *app) verify(ctx context.Context, c *client.Client, f *applyFlags, in input, applied revisionapi.Applied) (*promotionapi.CallVerification, error) {
 	revision := applied.Revision
 	if len(applied.Changes) == 0 {
-		drift, err := c.Drift(ctx)
+		drift, err := c.Call(ctx, promotionapi.GetDrift, wire.None{})
 		if err != nil {
 			return nil, command.Failf(command.ExitFailed, "not verified: %w", err)
 		}
 		revision = 0
-		if i := slices.IndexFunc(drift.Promotions, func(p api.Promotion) bool { return in.source != nil && p.Source == in.source.ID }); i >= 0 {
+		if i := slices.IndexFunc(drift.Promotions, func(p promotionapi.Promotion) bool { return in.source != nil && p.Source == in.source.ID }); i >= 0 {
 			revision = drift.Promotions[i].Applied.Revision
 		}
 	}
@@ -56,22 +58,22 @@ func (a *app) verify(ctx context.Context, c *client.Client, f *applyFlags, in in
 	for _, item := range v.Items {
 		a.Err.Line("%-12s  %s: %s", item.Result, screen.Clean(item.Kind+"/"+item.Name), describeOutcomes(item))
 	}
-	if revision == 0 && v.Result == api.VerificationPassed { // those calls say nothing about these files
-		v.Result, v.Reason, v.Detail = api.NotVerified, api.ReasonNothingToCount, "nothing changed"
+	if revision == 0 && v.Result == promotionapi.VerificationPassed { // those calls say nothing about these files
+		v.Result, v.Reason, v.Detail = promotionapi.NotVerified, promotionapi.ReasonNothingToCount, "nothing changed"
 	}
 	switch revision = cmp.Or(revision, applied.Revision); {
-	case v.Result == api.VerificationPassed:
+	case v.Result == promotionapi.VerificationPassed:
 		if v.Detail != "" {
 			a.Warn("%s", screen.Clean(v.Detail))
 		}
 		return &v, nil
-	case v.Result == f.accept, f.accept == api.VerificationFailed:
+	case v.Result == f.accept, f.accept == promotionapi.VerificationFailed:
 		a.Warn("accepting the result %s: %s", v.Result, screen.Clean(v.Detail))
-		if err := c.AcceptRevision(ctx, api.AcceptRequest{Revision: applied.Revision}); err != nil {
+		if err := c.Do(ctx, promotionapi.AcceptRevision, wire.WithBody(promotionapi.AcceptRequest{Revision: applied.Revision})); err != nil {
 			return &v, command.Failf(command.ExitFailed, "revision %d is applied, but not accepted: %w", revision, err)
 		}
 		return &v, nil
-	case v.Result == api.VerificationFailed:
+	case v.Result == promotionapi.VerificationFailed:
 		return &v, command.Failf(command.ExitFailed, "revision %d is applied, but its verification failed: %s", revision, v.Detail).
 			Trying("%s", failureHint(v))
 	}
@@ -83,7 +85,7 @@ func (a *app) verify(ctx context.Context, c *client.Client, f *applyFlags, in in
 }
 
 // describeOutcomes returns the counts of an item in the terms of its kind.
-func describeOutcomes(item api.VerifiedCalls) string {
+func describeOutcomes(item promotionapi.VerifiedCalls) string {
 	switch n := item.After; item.Kind {
 	case promotionapi.KindWorkflow:
 		return fmt.Sprintf("%d runs succeeded, %d parked, %d failed", n.Succeeded, n.Failed, n.Rejected)
@@ -95,14 +97,14 @@ func describeOutcomes(item api.VerifiedCalls) string {
 }
 
 // failureHint says how to recover from a failed verification. A revert would conflict with a hotfix.
-func failureHint(v api.CallVerification) string {
+func failureHint(v promotionapi.CallVerification) string {
 	if strings.Contains(v.Detail, merge.HotfixDetail) {
 		return "export what signalbox drift lists, and apply it to the source with --merge --untracked"
 	}
 	var failed int64
 	next := "resend any dead letters with signalbox messages resend"
 	for _, item := range v.Items {
-		if item.Result == api.VerificationFailed {
+		if item.Result == promotionapi.VerificationFailed {
 			failed = max(failed, item.Revision)
 			if item.Kind == promotionapi.KindWorkflow || item.Kind == promotionapi.KindIntegration {
 				next = "repair the runs and records that signalbox todo lists"
@@ -113,12 +115,12 @@ func failureHint(v api.CallVerification) string {
 }
 
 // countCalls observes a revision for a period, unless there is nothing to count.
-func (a *app) countCalls(ctx context.Context, c *client.Client, revision int64, period time.Duration) (api.CallVerification, error) {
-	v, err := c.Verify(ctx, api.VerifyRequest{Revision: revision})
-	if err == nil && v.Reason != api.ReasonNothingToCount {
+func (a *app) countCalls(ctx context.Context, c *client.Client, revision int64, period time.Duration) (promotionapi.CallVerification, error) {
+	v, err := c.Call(ctx, promotionapi.VerifyRevision, wire.WithBody(promotionapi.VerifyRequest{Revision: revision}))
+	if err == nil && v.Reason != promotionapi.ReasonNothingToCount {
 		a.Err.Line("counting calls for %s", period)
 		backoff.Sleep(ctx, period)
-		v, err = c.Verify(ctx, api.VerifyRequest{Revision: revision, Checkpoint: v.Checkpoint, Final: true})
+		v, err = c.Call(ctx, promotionapi.VerifyRevision, wire.WithBody(promotionapi.VerifyRequest{Revision: revision, Checkpoint: v.Checkpoint, Final: true}))
 		err = explainLostToken(err)
 	}
 	v.Checkpoint = ""
@@ -127,8 +129,8 @@ func (a *app) countCalls(ctx context.Context, c *client.Client, revision int64, 
 
 // explainLostToken explains the rejection of a token that was valid when counting started.
 func explainLostToken(err error) error {
-	var p *client.Problem
-	if errors.As(err, &p) && p.Code == client.CodeUnauthorized {
+	var p *api.Problem
+	if errors.As(err, &p) && p.Code == api.CodeUnauthorized {
 		return errors.New("the node restarted during the verification, which replaces its local token, or your token expired or was revoked")
 	}
 	return err

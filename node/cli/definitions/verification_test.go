@@ -5,15 +5,15 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 func TestExplainLostToken(t *testing.T) {
 	t.Parallel()
-	for code, want := range map[string]bool{client.CodeUnauthorized: true, client.CodeForbidden: false} {
-		err := explainLostToken(fmt.Errorf("verify: %w", &client.Problem{Code: code}))
+	for code, want := range map[string]bool{api.CodeUnauthorized: true, api.CodeForbidden: false} {
+		err := explainLostToken(fmt.Errorf("verify: %w", &api.Problem{Code: code}))
 		if strings.Contains(err.Error(), "node restarted") != want {
 			t.Errorf("%s: got %v", code, err)
 		}
@@ -23,7 +23,7 @@ func TestExplainLostToken(t *testing.T) {
 func TestFailureHint(t *testing.T) {
 	t.Parallel()
 	for detail, want := range map[string]string{"3 calls failed": "revert 29", "service/s: " + merge.HotfixDetail: "--untracked"} {
-		v := api.CallVerification{Detail: detail, Items: []api.VerifiedCalls{{Result: api.VerificationFailed, Revision: 29}}}
+		v := promotionapi.CallVerification{Detail: detail, Items: []promotionapi.VerifiedCalls{{Result: promotionapi.VerificationFailed, Revision: 29}}}
 		if got := failureHint(v); !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", detail, got, want)
 		}
@@ -35,7 +35,7 @@ func TestDescribeOutcomes(t *testing.T) {
 	for kind, want := range map[string]string{
 		"service": "1 succeeded, 2 failed, 3 rejected", "workflow": "1 runs succeeded, 2 parked, 3 failed", "integration": "1 records accepted, 3 rejected",
 	} {
-		if got := describeOutcomes(api.VerifiedCalls{Kind: kind, After: api.CallOutcomes{Succeeded: 1, Failed: 2, Rejected: 3}}); got != want {
+		if got := describeOutcomes(promotionapi.VerifiedCalls{Kind: kind, After: promotionapi.CallOutcomes{Succeeded: 1, Failed: 2, Rejected: 3}}); got != want {
 			t.Errorf("%s: got %q, want %q", kind, got, want)
 		}
 	}

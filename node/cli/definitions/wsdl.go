@@ -7,22 +7,22 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/importer/soapclient"
 	"signalbox.internal/node/internal/payload/wsdl"
+	"signalbox.internal/node/wire/generatorapi"
 	"signalbox.internal/odb"
 )
 
 // wsdlSummary is the JSON output of the wsdl command.
 type wsdlSummary struct {
-	Port       string                 `json:"port"`
-	Version    string                 `json:"version"`
-	Address    string                 `json:"address"`
-	Imports    []string               `json:"imports"`
-	Operations []client.WSDLOperation `json:"operations"`
-	Warnings   []string               `json:"warnings"`
+	Port       string                       `json:"port"`
+	Version    string                       `json:"version"`
+	Address    string                       `json:"address"`
+	Imports    []string                     `json:"imports"`
+	Operations []generatorapi.WSDLOperation `json:"operations"`
+	Warnings   []string                     `json:"warnings"`
 }
 
 func newWSDL(a *app) *cobra.Command {

@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
+	"signalbox.internal/node/wire/jobapi"
 )
 
 // app is what all commands share; the methods are those of this room.
@@ -39,11 +40,11 @@ func noJob(err error, format string, args ...any) error {
 }
 
 // allJobs lists all jobs, page by page.
-func allJobs(ctx context.Context, c *client.Client, q client.JobQuery) ([]client.Job, error) {
+func allJobs(ctx context.Context, c *client.Client, q jobapi.ListJobsInput) ([]jobapi.Job, error) {
 	q.Limit = 1000
-	all := []client.Job{}
+	all := []jobapi.Job{}
 	for {
-		page, err := c.Jobs(ctx, q)
+		page, err := c.Call(ctx, jobapi.ListJobs, q)
 		if err != nil {
 			return nil, fmt.Errorf("list jobs: %w", err)
 		}

@@ -12,6 +12,8 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
 )
 
 func newJob(a *app) *cobra.Command {
@@ -49,7 +51,7 @@ stops waiting but does not cancel the run.`,
 			if err != nil {
 				return err
 			}
-			run, err := c.RunJob(ctx, given[0], payload)
+			run, err := c.Call(ctx, jobapi.RunJobOp, wire.WithNameAndBody(given[0], jobapi.RunJob{Payload: payload}))
 			if err != nil {
 				return noJob(err, "run job %s", given[0])
 			}
@@ -83,7 +85,7 @@ triggers no follow-up job. Later runs are not affected.`,
   signalbox job cancel 06h0kecgx392e9npjre32mbsh0`,
 		Args: command.Args(1, 1, "RUN"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			r, err := c.CancelRun(ctx, given[0])
+			r, err := c.Call(ctx, jobapi.CancelRun, wire.ID{ID: given[0]})
 			if err != nil {
 				return fmt.Errorf("job cancel: %w", err)
 			}
@@ -96,7 +98,7 @@ triggers no follow-up job. Later runs are not affected.`,
 const patience = 5 * time.Second
 
 // await waits until a run has ended.
-func (a *app) await(ctx context.Context, c *client.Client, run client.Run) (client.Run, error) {
+func (a *app) await(ctx context.Context, c *client.Client, run jobapi.Run) (jobapi.Run, error) {
 	begun, told := time.Now(), false
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
@@ -106,7 +108,7 @@ func (a *app) await(ctx context.Context, c *client.Client, run client.Run) (clie
 			return run, fmt.Errorf("stopped waiting for run %s of job %s, which continues: %w", run.ID, run.Job, context.Cause(ctx))
 		case <-tick.C:
 		}
-		now, err := c.Run(ctx, run.ID)
+		now, err := c.Call(ctx, jobapi.ShowRun, wire.ID{ID: run.ID})
 		if err != nil {
 			return run, fmt.Errorf("get run %s of job %s: %w", run.ID, run.Job, err)
 		}
@@ -142,7 +144,7 @@ func oneOrAll(all *bool) cobra.PositionalArgs {
 func newPause(a *app) *cobra.Command {
 	var all bool
 	var until string
-	var in client.PauseJobs
+	var in jobapi.PauseJobs
 	cmd := &cobra.Command{
 		Use: "pause JOB|--all", Short: "Pause scheduled runs of one job or all jobs",
 		Long: `Suspends a job's scheduled runs until the job is resumed or the --until time is
@@ -159,13 +161,13 @@ reached. --all pauses every job in the cluster. Runs in progress continue, and
 				return err
 			}
 			if all {
-				s, err := c.PauseSchedule(ctx, in)
+				s, err := c.Call(ctx, jobapi.PauseSchedule, wire.WithBody(in))
 				if err != nil {
 					return fmt.Errorf("pause all jobs: %w", err)
 				}
 				return a.Show(s, func(o *screen.Screen) { o.Line("all jobs are paused%s", untilText(s.Pause)) })
 			}
-			j, err := c.PauseJob(ctx, given[0], in)
+			j, err := c.Call(ctx, jobapi.PauseJob, wire.WithNameAndBody(given[0], in))
 			if err != nil {
 				return noJob(err, "pause job %s", given[0])
 			}
@@ -178,7 +180,7 @@ reached. --all pauses every job in the cluster. Runs in progress continue, and
 	return cmd
 }
 
-func untilText(p *client.Pause) string {
+func untilText(p *jobapi.Pause) string {
 	if p == nil || p.Until.IsZero() {
 		return ""
 	}
@@ -198,14 +200,14 @@ individually remain paused. Runs skipped during the pause are not caught up; use
 		Args: oneOrAll(&all), ValidArgsFunction: a.jobNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if all {
-				s, err := c.ResumeSchedule(ctx)
+				s, err := c.Call(ctx, jobapi.ResumeSchedule, wire.None{})
 				if err != nil {
 					return fmt.Errorf("resume all jobs: %w", err)
 				}
 				return a.Show(s, func(o *screen.Screen) { o.Line("the cluster-wide pause has ended") })
 			}
 			if listed.Given() {
-				before, err := c.Job(ctx, given[0])
+				before, err := c.Call(ctx, jobapi.ShowJob, wire.Name{Name: given[0]})
 				if err != nil {
 					return noJob(err, "resume job %s", given[0])
 				}
@@ -213,7 +215,7 @@ individually remain paused. Runs skipped during the pause are not caught up; use
 					return err
 				}
 			}
-			j, err := c.ResumeJob(ctx, given[0])
+			j, err := c.Call(ctx, jobapi.ResumeJob, wire.Name{Name: given[0]})
 			if err != nil {
 				return noJob(err, "resume job %s", given[0])
 			}
@@ -234,7 +236,7 @@ individually remain paused. Runs skipped during the pause are not caught up; use
 
 func newBackfill(a *app) *cobra.Command {
 	var from, to string
-	var in client.Backfill
+	var in jobapi.Backfill
 	cmd := &cobra.Command{
 		Use: "backfill JOB", Short: "Run a job for past scheduled times",
 		Long: `Runs a job once for each scheduled time between --from and --to (default: now),
@@ -260,7 +262,7 @@ Both flags accept a time (2027-01-02 06:00) or a duration before now (24h).`,
 			if in.To.IsZero() {
 				in.To = now.Add(-time.Second) // the node's clock may be behind this one
 			}
-			b, err := c.Backfill(ctx, given[0], in)
+			b, err := c.Call(ctx, jobapi.BackfillOp, wire.WithNameAndBody(given[0], in))
 			if err != nil {
 				return noJob(err, "backfill job %s", given[0])
 			}
@@ -273,7 +275,7 @@ Both flags accept a time (2027-01-02 06:00) or a duration before now (24h).`,
 	return cmd
 }
 
-func backfillText(o *screen.Screen, b client.Backfilled) {
+func backfillText(o *screen.Screen, b jobapi.Backfilled) {
 	for _, p := range b.First {
 		o.Line("%s  %s", screen.LocalTime(p.Planned), p.Local)
 	}
@@ -302,7 +304,7 @@ Accepted forms are "2027-03-28 02:30", "yesterday 02:30", "sunday 02:30",
   signalbox job why nightly 2027-03-28 02:30 -o json | jq -r .answer`,
 		Args: command.Args(1, 3, "JOB and an optional TIME"), ValidArgsFunction: a.jobNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			w, err := c.WhyNot(ctx, given[0], strings.Join(given[1:], " "))
+			w, err := c.Call(ctx, jobapi.GetWhyNot, jobapi.WhyNotInput{Name: given[0], At: strings.Join(given[1:], " ")})
 			if err != nil {
 				return noJob(err, "explain job %s", given[0])
 			}

@@ -10,10 +10,12 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
 )
 
 func newJobs(a *app) *cobra.Command {
-	var q client.JobQuery
+	var q jobapi.ListJobsInput
 	cmd := &cobra.Command{
 		Use: "jobs [JOB]", Short: "List jobs with their next and last runs",
 		Long: `Lists all jobs, or shows the status of one: its state (waiting, running, paused,
@@ -29,7 +31,7 @@ and view it with "signalbox get job NAME".`,
 		Args: command.Args(0, 1, "JOB"), ValidArgsFunction: a.jobNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if len(given) > 0 {
-				j, err := c.Job(ctx, given[0])
+				j, err := c.Call(ctx, jobapi.ShowJob, wire.Name{Name: given[0]})
 				if err != nil {
 					return noJob(err, "show job %s", given[0])
 				}
@@ -50,7 +52,7 @@ and view it with "signalbox get job NAME".`,
 		}),
 	}
 	cmd.Flags().StringVar(&q.State, "state", "", "filter by state: waiting, running, paused, disabled or over")
-	cmd.Flags().StringVar(&q.Text, "search", "", "filter by text in the name, service or description")
+	cmd.Flags().StringVar(&q.Q, "search", "", "filter by text in the name, service or description")
 	_ = cmd.RegisterFlagCompletionFunc("state", command.Fixed("waiting", "running", "paused", "disabled", "over"))
 	return cmd
 }
@@ -60,7 +62,7 @@ func (a *app) noteSchedule(ctx context.Context, c *client.Client) error {
 	if a.Flags.Output != command.OutputTable {
 		return nil
 	}
-	s, err := c.Schedule(ctx)
+	s, err := c.Call(ctx, jobapi.GetSchedule, wire.None{})
 	if err != nil {
 		return fmt.Errorf("get scheduler status: %w", err)
 	}
@@ -81,7 +83,7 @@ func (a *app) warnSchedule(job, warning string) {
 }
 
 // pauseText says since when, by whom and why something is paused.
-func pauseText(p client.Pause) string {
+func pauseText(p jobapi.Pause) string {
 	text := " since " + screen.LocalTime(p.Since)
 	if !p.Until.IsZero() {
 		text += " until " + screen.LocalTime(p.Until)
@@ -95,7 +97,7 @@ func pauseText(p client.Pause) string {
 	return text
 }
 
-func jobTable(o *screen.Screen, all []client.Job) {
+func jobTable(o *screen.Screen, all []jobapi.Job) {
 	if len(all) == 0 {
 		o.Line("no jobs found")
 		return
@@ -108,14 +110,14 @@ func jobTable(o *screen.Screen, all []client.Job) {
 }
 
 // lastText says what became of the last call.
-func lastText(r *client.Run) screen.Cell {
+func lastText(r *jobapi.Run) screen.Cell {
 	if r == nil {
 		return screen.Text("-")
 	}
 	return screen.Styled(runStyle(r.State), runWord(r.State)+" "+screen.LocalTime(r.Planned))
 }
 
-func jobFacts(o *screen.Screen, j client.Job) {
+func jobFacts(o *screen.Screen, j jobapi.Job) {
 	facts := [][2]string{
 		{"job", j.Job},
 		{"state", j.State},
@@ -157,7 +159,7 @@ func state(text string) screen.Cell {
 }
 
 func newNext(a *app) *cobra.Command {
-	q := client.NextQuery{}
+	q := jobapi.NextCallsInput{}
 	var from string
 	cmd := &cobra.Command{
 		Use: "next [JOB]", Short: "List upcoming job runs",
@@ -180,7 +182,7 @@ have no upcoming runs.`,
 			if len(given) > 0 {
 				q.Job = given[0]
 			}
-			calls, err := c.NextCalls(ctx, q)
+			calls, err := c.List(ctx, jobapi.NextCalls, q)
 			if err != nil {
 				return noJob(err, "list upcoming runs")
 			}
@@ -199,7 +201,7 @@ have no upcoming runs.`,
 	return cmd
 }
 
-func nextTable(o *screen.Screen, calls []client.Planned) {
+func nextTable(o *screen.Screen, calls []jobapi.Planned) {
 	if len(calls) == 0 {
 		o.Line("no runs are scheduled")
 		return

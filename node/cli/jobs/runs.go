@@ -9,8 +9,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/node/wire/outcomeapi"
 )
 
@@ -18,7 +20,7 @@ import (
 var runStates = []string{"planned", "claimed", "started", "done", "failed", "timed_out", "unknown", "dismissed", "skipped"}
 
 func newRuns(a *app) *cobra.Command {
-	var q client.RunQuery
+	var q jobapi.ListRunsInput
 	var since string
 	var own bool
 	cmd := &cobra.Command{
@@ -47,16 +49,16 @@ removal of expired data.`,
 			} else {
 				q.Own = &own
 			}
-			page, err := c.Runs(ctx, q)
+			page, err := c.Call(ctx, jobapi.ListRuns, q)
 			if err != nil {
 				return noJob(err, "list runs")
 			}
 			return a.Show(wholeRuns(page.Items), func(o *screen.Screen) { runTable(o, page) })
 		}),
 	}
-	cmd.Flags().StringSliceVar(&q.States, "state", nil, "filter by state: "+strings.Join(runStates, ", "))
+	cmd.Flags().StringSliceVar(&q.State, "state", nil, "filter by state: "+strings.Join(runStates, ", "))
 	cmd.Flags().StringVar(&since, "since", "", "show only runs newer than this time or duration")
-	cmd.Flags().IntVarP(&q.Limit, "count", "n", 30, "maximum number of runs, up to 999")
+	cmd.Flags().IntVarP((*int)(&q.Limit), "count", "n", 30, "maximum number of runs, up to 999")
 	cmd.Flags().StringVar(&q.Before, "before", "", "show only runs before this run ID, for paging")
 	cmd.Flags().BoolVar(&own, "own", false, "list the cluster's internal jobs instead of user jobs")
 	_ = cmd.RegisterFlagCompletionFunc("state", command.Fixed(runStates...))
@@ -65,7 +67,7 @@ removal of expired data.`,
 
 // wholeRun has what scripts rely on also when it is empty.
 type wholeRun struct {
-	client.Run
+	jobapi.Run
 	Started  *time.Time `json:"started"`
 	Finished *time.Time `json:"finished"`
 	Reason   string     `json:"reason"`
@@ -76,7 +78,7 @@ type wholeRun struct {
 	CID      string     `json:"cid"`
 }
 
-func wholeRuns(runs []client.Run) []wholeRun {
+func wholeRuns(runs []jobapi.Run) []wholeRun {
 	out := make([]wholeRun, len(runs))
 	for i, r := range runs {
 		out[i] = wholeRun{Run: r, Reason: r.Reason, Node: r.Node, Term: r.Term, Attempt: r.Attempt, DelayMS: r.DelayMS, CID: r.CID}
@@ -90,7 +92,7 @@ func wholeRuns(runs []client.Run) []wholeRun {
 	return out
 }
 
-func runTable(o *screen.Screen, page client.List[client.Run]) {
+func runTable(o *screen.Screen, page api.List[jobapi.Run]) {
 	if len(page.Items) == 0 {
 		o.Line("no runs found")
 		return
@@ -109,7 +111,7 @@ func runTable(o *screen.Screen, page client.List[client.Run]) {
 }
 
 // nodeAndAttempt shows that a run was repeated, which its state does not.
-func nodeAndAttempt(r client.Run) string {
+func nodeAndAttempt(r jobapi.Run) string {
 	if r.Attempt > 1 {
 		return fmt.Sprintf("%s (attempt %d)", screen.OrDash(r.Node), r.Attempt)
 	}
@@ -132,12 +134,12 @@ func runStyle(state string) screen.Style {
 }
 
 // over reports whether nothing becomes of a run any more.
-func over(r client.Run) bool {
+func over(r jobapi.Run) bool {
 	return r.State != "planned" && r.State != "claimed" && r.State != "started"
 }
 
 // outcome writes what a run came to: the service's answer, or why there is none.
-func (a *app) outcome(r client.Run) error {
+func (a *app) outcome(r jobapi.Run) error {
 	if a.Flags.Output != command.OutputTable {
 		if err := a.Show(r, nil); err != nil {
 			return err

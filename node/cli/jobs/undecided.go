@@ -40,11 +40,11 @@ reported the outcome meanwhile.`,
 }
 
 // deciding completes a command that decides a run with op. result ends the sentence that it prints.
-func (a *app) deciding(op wire.Op[jobapi.DecideRunInput, client.Run], result string, cmd *cobra.Command) *cobra.Command {
+func (a *app) deciding(op wire.Op[jobapi.DecideRunInput, jobapi.Run], result string, cmd *cobra.Command) *cobra.Command {
 	var decision jobapi.RunDecision
 	cmd.Args = command.Args(1, 1, "RUN")
 	cmd.RunE = a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-		r, err := client.Call(ctx, c, op, jobapi.DecideRunInput{ID: given[0], Body: decision})
+		r, err := c.Call(ctx, op, jobapi.DecideRunInput{ID: given[0], Body: decision})
 		if err != nil {
 			return fmt.Errorf("job %s: %w", cmd.Name(), err)
 		}

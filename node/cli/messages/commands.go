@@ -7,9 +7,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // app is what all commands share; the methods are those of this room.
@@ -22,7 +23,7 @@ func Commands(shared *command.App) []*cobra.Command {
 }
 
 // lineOfMissing names the nodes that did not answer, and the logs that are gone.
-func lineOfMissing(o *screen.Screen, c client.Coverage) {
+func lineOfMissing(o *screen.Screen, c api.Coverage) {
 	for _, g := range c.Gone {
 		o.Line("not searched: %s", screen.Clean(g.Describe(screen.LocalTime)))
 	}
@@ -33,7 +34,7 @@ func lineOfMissing(o *screen.Screen, c client.Coverage) {
 
 func outcomeStyle(outcome string) screen.Style {
 	switch outcome {
-	case "done", client.ResolvedByDiscard:
+	case "done", messageapi.ResolvedByDiscard:
 		return screen.Green
 	case "failed":
 		return screen.Red

@@ -10,9 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -42,11 +43,11 @@ back, unless you pass --overwrite-newer.`,
 			if err != nil {
 				return err
 			}
-			in := client.Resend{IDs: given, Key: odb.NewID(), Input: &input}
+			in := messageapi.Resend{IDs: given, Key: odb.NewID(), Input: &input}
 			if err := outdated.apply(&in); err != nil {
 				return err
 			}
-			out, err := c.Resend(ctx, in)
+			out, err := c.Call(ctx, messageapi.ResendMessages, wire.WithBody(in))
 			if err != nil {
 				return fmt.Errorf("correct message: %w", err)
 			}
@@ -63,7 +64,7 @@ back, unless you pass --overwrite-newer.`,
 }
 
 func (a *app) printEditable(ctx context.Context, c *client.Client, ids []string) error {
-	out, err := c.Resend(ctx, client.Resend{IDs: ids, DryRun: true, Edit: true})
+	out, err := c.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: ids, DryRun: true, Edit: true}))
 	if err != nil {
 		return fmt.Errorf("read message: %w", err)
 	}
@@ -93,12 +94,12 @@ func (a *app) readCorrection(file string) (string, error) {
 		defer func() { _ = f.Close() }() // read-only
 		from = f
 	}
-	text, err := io.ReadAll(io.LimitReader(from, api.MaxCorrection+1))
+	text, err := io.ReadAll(io.LimitReader(from, messageapi.MaxCorrection+1))
 	switch {
 	case err != nil:
 		return "", fmt.Errorf("read the corrected input: %w", err)
-	case len(text) > api.MaxCorrection:
-		return "", command.Usagef("the corrected input exceeds the limit of %d bytes", api.MaxCorrection)
+	case len(text) > messageapi.MaxCorrection:
+		return "", command.Usagef("the corrected input exceeds the limit of %d bytes", messageapi.MaxCorrection)
 	case !utf8.Valid(text):
 		return "", command.Usagef("the corrected input is not UTF-8 text; save the file as UTF-8")
 	}

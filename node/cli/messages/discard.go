@@ -12,6 +12,8 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func newDiscard(a *app) *cobra.Command {
@@ -41,9 +43,9 @@ Instead of IDs, --cause selects all messages of a failure group.`,
 			if err != nil {
 				return err
 			}
-			var all client.DiscardedMessages
+			var all messageapi.DiscardedMessages
 			for ids := range slices.Chunk(given, together) {
-				part, err := c.Discard(ctx, client.Discard{IDs: ids})
+				part, err := c.Call(ctx, messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{IDs: ids}))
 				if err != nil {
 					return fmt.Errorf("discard messages (%d were handled): %w", len(all.Items), err)
 				}
@@ -58,9 +60,9 @@ Instead of IDs, --cause selects all messages of a failure group.`,
 }
 
 func (a *app) discardGroup(ctx context.Context, c *client.Client, cause string, listed listing.Listed) error {
-	all := client.DiscardedMessages{Items: []client.Discarded{}}
-	for q := (client.MessageQuery{Cause: cause, To: listed.Before(time.Time{})}); ; {
-		part, err := c.Discard(ctx, client.Discard{Query: &q})
+	all := messageapi.DiscardedMessages{Items: []messageapi.Discarded{}}
+	for q := (messageapi.MessageQuery{Cause: cause, To: listed.Before(time.Time{})}); ; {
+		part, err := c.Call(ctx, messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{Query: &q}))
 		if err != nil {
 			return fmt.Errorf("discard messages (%d were handled): %w", len(all.Items), err)
 		}
@@ -76,12 +78,12 @@ func (a *app) discardGroup(ctx context.Context, c *client.Client, cause string, 
 }
 
 // discarded prints the results; a skipped message is a failure.
-func (a *app) discarded(all client.DiscardedMessages) error {
+func (a *app) discarded(all messageapi.DiscardedMessages) error {
 	var rows [][]screen.Cell
 	skipped := 0
 	for _, d := range all.Items {
 		rows = append(rows, screen.Row(d.ID, screen.OrDash(d.Service), screen.Styled(outcomeStyle(d.Outcome), d.Outcome), screen.OrDash(d.Error)))
-		if d.Outcome != client.ResolvedByDiscard {
+		if d.Outcome != messageapi.ResolvedByDiscard {
 			skipped++
 		}
 		if d.Warning != "" {

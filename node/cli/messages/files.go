@@ -10,8 +10,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 func newFiles(a *app) *cobra.Command {
@@ -32,7 +35,7 @@ signalbox messages discard. The command fails if a node could not list its files
 			return a.DefinitionNames(cmd, "channel"), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, args []string) error {
-			files, err := c.ChannelFiles(ctx, args[0], search, limit)
+			files, err := c.Call(ctx, channelapi.ListChannelFiles, channelapi.ListChannelFilesInput{Name: args[0], Q: search, Limit: wire.Limit(limit)})
 			if err != nil {
 				return fmt.Errorf("list files: %w", err)
 			}
@@ -47,10 +50,10 @@ signalbox messages discard. The command fails if a node could not list its files
 	return cmd
 }
 
-func filesTable(o *screen.Screen, files client.ChannelFiles) {
+func filesTable(o *screen.Screen, files base.ChannelFiles) {
 	var rows [][]screen.Cell
 	for _, f := range slices.Concat(files.Failed.Items, files.Processing.Items, files.Waiting.Items) {
-		state := screen.Styled(screen.StyleIf(f.State == client.FileFailed, screen.Red), f.State)
+		state := screen.Styled(screen.StyleIf(f.State == base.FileFailed, screen.Red), f.State)
 		rows = append(rows, screen.Row(f.Name, state, screen.FormatBytes(f.Size), cmp.Or(f.Failed, f.Modified), screen.OrDash(f.Node), screen.OrDash(f.CID), screen.OrDash(f.Error)))
 	}
 	if len(rows) > 0 {

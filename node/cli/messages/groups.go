@@ -8,16 +8,17 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // groups prints the unresolved messages grouped by cause.
-func (a *app) groups(ctx context.Context, c *client.Client, q client.MessageQuery) error {
-	wanted := client.FailureGroupQuery{Service: q.Service, Cause: q.Cause}
+func (a *app) groups(ctx context.Context, c *client.Client, q messageapi.MessageQuery) error {
+	wanted := messageapi.FailureGroupQuery{Service: q.Service, Cause: q.Cause}
 	q.Service, q.Cause, q.Unresolved = "", "", false
 	if selects(q) || q.After != "" {
 		return command.Usagef("--groups can only be combined with the filters --service and --cause")
 	}
-	found, err := c.FailureGroups(ctx, wanted)
+	found, err := c.Call(ctx, messageapi.ListFailureGroups, wanted)
 	if err != nil {
 		return fmt.Errorf("list failure groups: %w", err)
 	}
@@ -43,6 +44,6 @@ func (a *app) groups(ctx context.Context, c *client.Client, q client.MessageQuer
 }
 
 // groupError omits the prefix that every uncaught error has.
-func groupError(sample client.Message) string {
+func groupError(sample messageapi.Message) string {
 	return api.FailureCause(why(sample))
 }

@@ -9,9 +9,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func newTimeline(a *app) *cobra.Command {
@@ -27,7 +27,7 @@ service, and from the message that published them.`,
   signalbox messages timeline order=4711`,
 		Args: command.Args(1, 1, "[NAME=]VALUE"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			t, err := c.Timeline(ctx, given[0])
+			t, err := c.Call(ctx, messageapi.MessageTimeline, messageapi.MessageTimelineInput{Key: given[0]})
 			if err != nil {
 				return fmt.Errorf("read timeline: %w", err)
 			}
@@ -36,8 +36,8 @@ service, and from the message that published them.`,
 	}
 }
 
-func showTimeline(o *screen.Screen, t client.Timeline) {
-	calls := map[string][]client.Span{}
+func showTimeline(o *screen.Screen, t messageapi.Timeline) {
+	calls := map[string][]messageapi.Span{}
 	for _, s := range t.Calls {
 		calls[s.Message] = append(calls[s.Message], s)
 	}
@@ -63,7 +63,7 @@ func showTimeline(o *screen.Screen, t client.Timeline) {
 }
 
 // messageName names a message by its request, or else by its transport and source.
-func messageName(m client.Message) string {
+func messageName(m messageapi.Message) string {
 	if m.Path != "" {
 		return m.Method + " " + m.Path
 	}
@@ -71,7 +71,7 @@ func messageName(m client.Message) string {
 }
 
 // keysText lists a message's business keys as NAME=VALUE.
-func keysText(m client.Message) string {
+func keysText(m messageapi.Message) string {
 	var words []string
 	for _, key := range m.Keys {
 		words = append(words, key.Name+"="+key.Value)
@@ -85,15 +85,15 @@ func keysText(m client.Message) string {
 	return strings.Join(words, ", ")
 }
 
-// contentGaps explains the values of [api.SearchScope.Content] that exclude some content.
+// contentGaps explains the values of [messageapi.SearchScope.Content] that exclude some content.
 var contentGaps = map[string]string{
-	api.ContentPartial: "the content of successful messages, which is stored only with messages.content=all",
-	api.ContentNone:    "message content, which is not stored (messages.content=none)",
-	api.ContentDenied:  "message content, which your role may not read",
+	messageapi.ContentPartial: "the content of successful messages, which is stored only with messages.content=all",
+	messageapi.ContentNone:    "message content, which is not stored (messages.content=none)",
+	messageapi.ContentDenied:  "message content, which your role may not read",
 }
 
 // showScope lists what a search could not cover. s can be nil.
-func showScope(o *screen.Screen, s *client.SearchScope, foundNothing bool) {
+func showScope(o *screen.Screen, s *messageapi.SearchScope, foundNothing bool) {
 	if s == nil {
 		return
 	}

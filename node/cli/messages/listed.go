@@ -11,6 +11,8 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -31,7 +33,7 @@ func stillUnresolved(ctx context.Context, c *client.Client, listed listing.Liste
 	}
 	var remaining []string
 	for ids := range slices.Chunk(given, together) {
-		preview, err := c.Resend(ctx, client.Resend{IDs: ids, Key: odb.NewID(), DryRun: true})
+		preview, err := c.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: ids, Key: odb.NewID(), DryRun: true}))
 		if err != nil {
 			return nil, fmt.Errorf("check messages: %w", err)
 		}

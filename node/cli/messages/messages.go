@@ -12,12 +12,14 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb/textlimit"
 )
 
 // filter are the flags that select messages.
 type filter struct {
-	client.MessageQuery
+	messageapi.MessageQuery
 	failed, slow bool
 	since, until string
 }
@@ -49,7 +51,7 @@ func (f *filter) flags(a *app, cmd *cobra.Command) {
 }
 
 // query reads the flags.
-func (f *filter) query() (q client.MessageQuery, err error) {
+func (f *filter) query() (q messageapi.MessageQuery, err error) {
 	q = f.MessageQuery
 	q.Unresolved = q.Unresolved || q.Cause != ""
 	if f.failed {
@@ -114,7 +116,7 @@ trace".`,
 	}
 	f.flags(a, cmd)
 	cmd.Flags().BoolVar(&grouped, "groups", false, "group the unresolved messages by cause")
-	cmd.Flags().IntVarP(&f.Limit, "count", "n", 30, "maximum number of messages, up to 1000")
+	cmd.Flags().IntVarP((*int)(&f.Limit), "count", "n", 30, "maximum number of messages, up to 1000")
 	cmd.Flags().StringVar(&f.After, "after", "", "cursor printed by the previous page, for paging")
 	cmd.AddCommand(newShow(a), newTimeline(a), newResend(a), newCorrect(a), newDiscard(a))
 	return cmd
@@ -122,12 +124,12 @@ trace".`,
 
 // list returns one page. It continues a search whose time has run out, so that an empty result
 // means that there are none.
-func list(ctx context.Context, c *client.Client, q client.MessageQuery) (client.Messages, error) {
-	all, err := c.Messages(ctx, q)
-	for want := q.Limit; err == nil && all.Next != "" && len(all.Items) < want; {
-		var page client.Messages
-		q.After, q.Limit = all.Next, want-len(all.Items)
-		page, err = c.Messages(ctx, q)
+func list(ctx context.Context, c *client.Client, q messageapi.MessageQuery) (messageapi.Messages, error) {
+	all, err := c.Call(ctx, messageapi.ListMessages, q)
+	for want := int(q.Limit); err == nil && all.Next != "" && len(all.Items) < want; {
+		var page messageapi.Messages
+		q.After, q.Limit = all.Next, wire.Limit(want-len(all.Items))
+		page, err = c.Call(ctx, messageapi.ListMessages, q)
 		all.Items, all.Next = append(all.Items, page.Items...), page.Next
 		if len(page.Coverage.Missing) > 0 {
 			all.Coverage = page.Coverage
@@ -137,13 +139,13 @@ func list(ctx context.Context, c *client.Client, q client.MessageQuery) (client.
 }
 
 // state is the life cycle of a message for display; empty if it never needed action.
-func state(m client.Message) string {
+func state(m messageapi.Message) string {
 	switch {
 	case m.Resolution != nil:
 		return "resolved: " + m.Resolution.How
-	case m.State == client.MessageFailed:
+	case m.State == messageapi.MessageFailed:
 		return "unresolved"
-	case m.State == client.MessageRetrying:
+	case m.State == messageapi.MessageRetrying:
 		return m.State
 	}
 	return ""
@@ -151,7 +153,7 @@ func state(m client.Message) string {
 
 // wholeMessage has what scripts rely on also when it is empty.
 type wholeMessage struct {
-	client.Message
+	messageapi.Message
 	Channel string `json:"channel"`
 	Service string `json:"service"`
 	Status  int    `json:"status"`
@@ -161,7 +163,7 @@ type wholeMessage struct {
 	Resolved bool `json:"resolved"`
 }
 
-func wholeMessages(all []client.Message) []wholeMessage {
+func wholeMessages(all []messageapi.Message) []wholeMessage {
 	out := make([]wholeMessage, len(all))
 	for i, m := range all {
 		out[i] = wholeMessage{m, m.Channel, m.Service, m.Status, m.Error, m.Place, m.Resolved}
@@ -170,12 +172,12 @@ func wholeMessages(all []client.Message) []wholeMessage {
 }
 
 // messageTable with identify adds the columns that select one message for a resend or discard.
-func messageTable(o *screen.Screen, page client.Messages, identify bool) {
+func messageTable(o *screen.Screen, page messageapi.Messages, identify bool) {
 	if len(page.Items) == 0 && page.Next == "" {
 		o.Line("no messages found")
 	}
 	var rows [][]screen.Cell
-	hasKeys := slices.ContainsFunc(page.Items, func(m client.Message) bool { return len(m.Keys) > 0 })
+	hasKeys := slices.ContainsFunc(page.Items, func(m messageapi.Message) bool { return len(m.Keys) > 0 })
 	for _, m := range page.Items {
 		took := screen.Styled(screen.StyleIf(m.Slow, screen.Yellow), screen.FormatMillis(m.TookMS))
 		row := screen.Row(
@@ -207,7 +209,7 @@ func messageTable(o *screen.Screen, page client.Messages, identify bool) {
 }
 
 // why says what went wrong with a message, and where.
-func why(m client.Message) string {
+func why(m messageapi.Message) string {
 	if m.Error == "" {
 		return "-"
 	}
@@ -225,7 +227,7 @@ message IDs, run "signalbox messages --unresolved" or "signalbox messages -o jso
 		Example: `  signalbox messages show 1k2m3n4p5q6r-a1b2c3`,
 		Args:    command.Args(1, 1, "ID"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			m, err := c.MessageContent(ctx, given[0])
+			m, err := c.Call(ctx, messageapi.GetMessageContent, wire.ID{ID: given[0]})
 			if err != nil {
 				return fmt.Errorf("read message: %w", err)
 			}
@@ -247,7 +249,7 @@ message IDs, run "signalbox messages --unresolved" or "signalbox messages -o jso
 	}
 }
 
-func content(o *screen.Screen, what string, c *client.Content) {
+func content(o *screen.Screen, what string, c *messageapi.Content) {
 	if c == nil {
 		return
 	}

@@ -7,15 +7,16 @@ import (
 	"testing"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func TestSearchContinuesUntilThePageIsFull(t *testing.T) {
 	t.Parallel()
-	pages := map[string]client.Messages{
+	pages := map[string]messageapi.Messages{
 		"":  {Next: "1"},
-		"1": {Items: []client.Message{{ID: "a"}}, Next: "2"},
+		"1": {Items: []messageapi.Message{{ID: "a"}}, Next: "2"},
 		"2": {Next: "3"},
-		"3": {Items: []client.Message{{ID: "b"}}, Next: "4"},
+		"3": {Items: []messageapi.Message{{ID: "b"}}, Next: "4"},
 	}
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
@@ -26,7 +27,7 @@ func TestSearchContinuesUntilThePageIsFull(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := list(t.Context(), c, client.MessageQuery{Search: "4711", Limit: 2})
+	got, err := list(t.Context(), c, messageapi.MessageQuery{Search: "4711", Limit: 2})
 	if err != nil || len(got.Items) != 2 || got.Next != "4" {
 		t.Errorf("got %+v, %v; want two messages and the position 4", got, err)
 	}

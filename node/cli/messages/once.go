@@ -12,6 +12,8 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/outcomeapi"
 )
 
@@ -32,7 +34,7 @@ Check the remote system, then settle or release its key.`,
 		Example: "  signalbox once list --lost",
 		Args:    command.Args(0, 0, ""),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			page, err := client.Call(ctx, c, outcomeapi.ListOnce, q)
+			page, err := c.Call(ctx, outcomeapi.ListOnce, q)
 			if err != nil {
 				return err
 			}
@@ -54,7 +56,7 @@ Check the remote system, then settle or release its key.`,
 	return cmd
 }
 
-func showOnces(o *screen.Screen, records []client.OnceRecord) {
+func showOnces(o *screen.Screen, records []outcomeapi.OnceRecord) {
 	if len(records) == 0 {
 		o.Line("no records")
 		return
@@ -72,7 +74,7 @@ func showOnces(o *screen.Screen, records []client.OnceRecord) {
 }
 
 // writtenValue returns a record's value, or why it is absent.
-func writtenValue(r client.OnceRecord) string {
+func writtenValue(r outcomeapi.OnceRecord) string {
 	switch r.Withheld {
 	case outcomeapi.WithheldRole:
 		return "(requires messages.read_role)"
@@ -85,7 +87,7 @@ func writtenValue(r client.OnceRecord) string {
 }
 
 // mailText returns "" unless the record is that of a mail or an HL7 message whose content may be read.
-func mailText(r client.OnceRecord) string {
+func mailText(r outcomeapi.OnceRecord) string {
 	if r.Kind == "hl7" && r.Subject != "" {
 		return "HL7 message " + r.Subject
 	}
@@ -96,7 +98,7 @@ func mailText(r client.OnceRecord) string {
 }
 
 func newOnceSettle(a *app) *cobra.Command {
-	var in client.OnceDecision
+	var in outcomeapi.OnceDecision
 	var result string
 	cmd := &cobra.Command{
 		Use: "settle KEY", Short: "Record that an operation happened, and continue its messages",
@@ -109,7 +111,7 @@ workflow step, give the step's result; its run continues.`,
 			if in.Key, in.Result = given[0], []byte(result); result != "" && !json.Valid(in.Result) {
 				return command.Usagef("--result is not valid JSON; a string needs double quotes")
 			}
-			out, err := c.SettleOnce(ctx, in)
+			out, err := c.Call(ctx, outcomeapi.SettleOnce, wire.WithBody(in))
 			if err != nil {
 				return err
 			}
@@ -123,7 +125,7 @@ workflow step, give the step's result; its run continues.`,
 }
 
 func newOnceRelease(a *app) *cobra.Command {
-	var in client.OnceDecision
+	var in outcomeapi.OnceDecision
 	cmd := &cobra.Command{
 		Use: "release KEY", Short: "Record that an operation did not happen, and run it again",
 		Long: `Check first that the remote system has no trace of the latest attempt.
@@ -133,7 +135,7 @@ step is retried.`,
 		Args:    command.Args(1, 1, "KEY"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			in.Key = given[0]
-			out, err := c.ReleaseOnce(ctx, in)
+			out, err := c.Call(ctx, outcomeapi.ReleaseOnce, wire.WithBody(in))
 			if err != nil {
 				return err
 			}
@@ -145,12 +147,12 @@ step is retried.`,
 	return cmd
 }
 
-func decisionFlags(cmd *cobra.Command, in *client.OnceDecision) {
+func decisionFlags(cmd *cobra.Command, in *outcomeapi.OnceDecision) {
 	cmd.Flags().StringVar(&in.Version, "version", "", "the listed version of the attempt that you checked; required if the operation has run since an earlier decision")
 	cmd.Flags().BoolVar(&in.NoResend, "no-resend", false, "do not resend the messages that failed on this key")
 }
 
-func (a *app) decided(verb string, out client.OnceDecided) error {
+func (a *app) decided(verb string, out outcomeapi.OnceDecided) error {
 	err := a.Show(out, func(o *screen.Screen) {
 		if unknownstep.IsKey(out.Key) {
 			o.Line("%s %s", verb, screen.Clean(out.Key))
@@ -173,7 +175,7 @@ func (a *app) decided(verb string, out client.OnceDecided) error {
 }
 
 // countSent returns how many messages have reached their service.
-func countSent(all []client.Resent) (n int) {
+func countSent(all []messageapi.Resent) (n int) {
 	for _, r := range all {
 		if r.Outcome != "skipped" && r.Outcome != "waiting" {
 			n++

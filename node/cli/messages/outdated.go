@@ -6,9 +6,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
 )
 
@@ -23,7 +23,7 @@ func (f *outdatedFlags) register(cmd *cobra.Command) {
 }
 
 // apply states the choice explicitly, because a node of the previous release has another default.
-func (f outdatedFlags) apply(in *client.Resend) error {
+func (f outdatedFlags) apply(in *messageapi.Resend) error {
 	if f.overwrite && f.skip {
 		return command.Usagef("specify either --overwrite-newer or --skip-outdated, not both")
 	}
@@ -32,7 +32,7 @@ func (f outdatedFlags) apply(in *client.Resend) error {
 }
 
 // linesOfHeld says how to resolve the messages that a resend has held back, if there are any.
-func linesOfHeld(o *screen.Screen, results []client.Resent) {
+func linesOfHeld(o *screen.Screen, results []messageapi.Resent) {
 	var ids []string
 	for _, r := range results {
 		if r.Held {

@@ -11,6 +11,8 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -36,7 +38,7 @@ version that originally processed them.`
 
 func newResend(a *app) *cobra.Command {
 	var f filter
-	var in client.Resend
+	var in messageapi.Resend
 	var listed listing.Listed
 	var outdated outdatedFlags
 	then, yes, most := false, false, 0
@@ -73,7 +75,7 @@ func newResend(a *app) *cobra.Command {
 			}
 			if isFiltered {
 				q.To = listed.Before(q.To)
-				q.Limit = min(most, maxPreview)
+				q.Limit = wire.Limit(min(most, maxPreview))
 				in.Query = &q
 			}
 			if !yes && !in.DryRun && command.IsTerminal(a.Env.Stdin) {
@@ -98,9 +100,9 @@ func newResend(a *app) *cobra.Command {
 const maxPreview = 100
 
 // confirmResend asks before resolved messages or their operations are repeated.
-func (a *app) confirmResend(ctx context.Context, c *client.Client, in client.Resend) error {
+func (a *app) confirmResend(ctx context.Context, c *client.Client, in messageapi.Resend) error {
 	in.DryRun = true
-	preview, err := c.Resend(ctx, in)
+	preview, err := c.Call(ctx, messageapi.ResendMessages, wire.WithBody(in))
 	if err != nil {
 		return fmt.Errorf("check messages: %w", err)
 	}
@@ -121,7 +123,7 @@ func (a *app) confirmResend(ctx context.Context, c *client.Client, in client.Res
 }
 
 // selects reports whether a query restricts anything.
-func selects(q client.MessageQuery) bool {
+func selects(q messageapi.MessageQuery) bool {
 	texts := q.CID + q.Node + q.Channel + q.Job + q.Service + q.Invoked + q.Outgoing + q.Search + q.Cause + q.Key
 	return texts != "" || q.Unresolved || len(q.Outcome) > 0 || !q.From.IsZero() || !q.To.IsZero()
 }
@@ -130,15 +132,15 @@ func selects(q client.MessageQuery) bool {
 const together = 20
 
 // resend sends messages in small parts until all are sent, or so many as may be.
-func (a *app) resend(ctx context.Context, c *client.Client, in client.Resend, most int, listed listing.Listed) error {
-	all, ids, filter := client.ResentMessages{Items: []client.Resent{}}, in.IDs, in
+func (a *app) resend(ctx context.Context, c *client.Client, in messageapi.Resend, most int, listed listing.Listed) error {
+	all, ids, filter := messageapi.ResentMessages{Items: []messageapi.Resent{}}, in.IDs, in
 	for {
 		if in.Query != nil {
-			in.Query.Limit = min(together, most-len(all.Items))
+			in.Query.Limit = wire.Limit(min(together, most-len(all.Items)))
 		} else {
 			in.IDs, ids = ids[:min(together, len(ids))], ids[min(together, len(ids)):]
 		}
-		part, err := c.Resend(ctx, in)
+		part, err := c.Call(ctx, messageapi.ResendMessages, wire.WithBody(in))
 		if err != nil {
 			return fmt.Errorf("resend messages (%d already resent): %w", len(all.Items), err)
 		}
@@ -168,7 +170,7 @@ func (a *app) resend(ctx context.Context, c *client.Client, in client.Resend, mo
 	if all.Next != "" && !matchesMore(ctx, c, filter, all.Next) {
 		all.Next = ""
 	}
-	unresolved := slices.ContainsFunc(all.Items, func(r client.Resent) bool { return !r.Resolved || r.Outcome != "skipped" })
+	unresolved := slices.ContainsFunc(all.Items, func(r messageapi.Resent) bool { return !r.Resolved || r.Outcome != "skipped" })
 	if err := requireListed(listed, unresolved, all.Coverage); err != nil {
 		return err
 	}
@@ -176,16 +178,16 @@ func (a *app) resend(ctx context.Context, c *client.Client, in client.Resend, mo
 }
 
 // matchesMore reports whether a filter may select a message after a cursor. A full page has a cursor even if none follows.
-func matchesMore(ctx context.Context, c *client.Client, in client.Resend, after string) bool {
+func matchesMore(ctx context.Context, c *client.Client, in messageapi.Resend, after string) bool {
 	q := *in.Query
 	q.After, q.Limit = after, 1
 	in.Query, in.DryRun = &q, true
-	rest, err := c.Resend(ctx, in)
+	rest, err := c.Call(ctx, messageapi.ResendMessages, wire.WithBody(in))
 	return err != nil || len(rest.Items) > 0 || rest.Next != ""
 }
 
 // resent tells what became of the messages; one that did not go well is a failure.
-func (a *app) resent(all client.ResentMessages, dry bool) error {
+func (a *app) resent(all messageapi.ResentMessages, dry bool) error {
 	well := 0
 	err := a.Show(all.Items, func(o *screen.Screen) {
 		var rows [][]screen.Cell

@@ -46,7 +46,7 @@ To keep a credential out of the shell's history, read its header from a file.`,
 			if err := a.readHeaders(&in, headers); err != nil {
 				return err
 			}
-			sent, err := client.Call(ctx, c, channelapi.SendMessage, wire.NameAndBody[channelapi.ChannelMessage]{Name: args[0], Body: in})
+			sent, err := c.Call(ctx, channelapi.SendMessage, wire.WithNameAndBody(args[0], in))
 			if err != nil {
 				return err
 			}

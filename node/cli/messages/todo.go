@@ -42,7 +42,7 @@ and exits with 1.`,
 		if withContent {
 			op = todoapi.ListTodoWithContent
 		}
-		list, err := client.Call(ctx, c, op, wire.None{})
+		list, err := c.Call(ctx, op, wire.None{})
 		if err != nil {
 			return fmt.Errorf("read the to-do list: %w", err)
 		}

@@ -5,8 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
@@ -42,7 +43,7 @@ func TestTodoOutput(t *testing.T) {
 			want: []string{"move the runs to it:\n    signalbox workflow migrate buy --all"},
 		},
 		"mail": {
-			list: todoapi.TodoList{Items: []todoapi.TodoItem{{Kind: todoapi.KindOutcome, Count: 1, Outcomes: []client.OnceRecord{{Key: "signalbox/mail/1", Kind: "mail"}}}}},
+			list: todoapi.TodoList{Items: []todoapi.TodoItem{{Kind: todoapi.KindOutcome, Count: 1, Outcomes: []outcomeapi.OnceRecord{{Key: "signalbox/mail/1", Kind: "mail"}}}}},
 			want: []string{"--content shows its recipients and subject"},
 		},
 		"users' text": {
@@ -68,7 +69,7 @@ func TestTodoOutput(t *testing.T) {
 
 func TestSkippedMessageIsNotCountedAsResent(t *testing.T) {
 	t.Parallel()
-	if got := countSent([]client.Resent{{Outcome: "skipped"}, {Outcome: "waiting"}, {Outcome: "done"}, {Outcome: "failed"}}); got != 2 {
+	if got := countSent([]messageapi.Resent{{Outcome: "skipped"}, {Outcome: "waiting"}, {Outcome: "done"}, {Outcome: "failed"}}); got != 2 {
 		t.Errorf("got %d, want 2", got)
 	}
 }

@@ -7,11 +7,11 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // maxServiceResend is the --most of a resend that must reach every failed message and record of a service.
@@ -161,13 +161,13 @@ func unknownStepChoices(item todoapi.TodoItem) (choices []choice) {
 		decide := func(action string) suggestion {
 			return suggest("workflow "+action, item.Service, run.ID).with("--step", item.Step, "--version", versionOf(run))
 		}
-		choices = append(choices, choose(run.ID+": "+run.Problem), choose("if it happened, with its result as JSON:", decide(api.RunSettle).with("--result", "RESULT")))
+		choices = append(choices, choose(run.ID+": "+run.Problem), choose("if it happened, with its result as JSON:", decide(workflowapi.RunSettle).with("--result", "RESULT")))
 		switch {
-		case item.Reason != api.ParkedUnknown:
-		case slices.Contains(run.Actions, api.RunRetry):
-			choices = append(choices, choose("if not:", decide(api.RunRetry)))
+		case item.Reason != workflowapi.ParkedUnknown:
+		case slices.Contains(run.Actions, workflowapi.RunRetry):
+			choices = append(choices, choose("if not:", decide(workflowapi.RunRetry)))
 		default:
-			choices = append(choices, choose("if not:", decide(api.RunSettle).with("--fail", "it did not happen")))
+			choices = append(choices, choose("if not:", decide(workflowapi.RunSettle).with("--fail", "it did not happen")))
 		}
 	}
 	return choices

@@ -3,7 +3,6 @@ package messages
 import (
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/node/wire/workflowapi"
 )
@@ -24,14 +23,14 @@ func parkedChoices(item todoapi.TodoItem) []choice {
 		return forListedRuns(item, action, "--state", "parked", "--reason", item.Reason)
 	}
 	example := choose(item.Runs[0].ID + ": " + item.Runs[0].Problem)
-	deploy, migrate := suggest("deploy", "FOLDER"), all(api.RunMigrate)
-	cancel := choose("or cancel the runs:", all(api.RunCancel))
+	deploy, migrate := suggest("deploy", "FOLDER"), all(workflowapi.RunMigrate)
+	cancel := choose("or cancel the runs:", all(workflowapi.RunCancel))
 	switch {
 	case item.Action == todoapi.ActionRetry:
-		return []choice{example, choose("correct the cause, then:", all(api.RunRetry).with("--step", item.Step))}
+		return []choice{example, choose("correct the cause, then:", all(workflowapi.RunRetry).with("--step", item.Step))}
 	case item.NotDeployed:
 		return []choice{example, choose(renamedAdvice, migrate.with("--to", "NEW_NAME")), cancel}
-	case anyRunAllows(item, api.RunMigrate):
+	case anyRunAllows(item, workflowapi.RunMigrate):
 		return []choice{
 			example,
 			choose("another version is deployed; move the runs to it:", migrate),
@@ -52,7 +51,7 @@ func failedRunChoices(item todoapi.TodoItem) (choices []choice) {
 	closeAll := forListedRuns(item, workflowapi.Close)
 	switch {
 	case item.NotDeployed:
-		choices = append(choices, choose(renamedAdvice, forListedRuns(item, api.RunMigrate, "--state", "failed", "--to", "NEW_NAME")))
+		choices = append(choices, choose(renamedAdvice, forListedRuns(item, workflowapi.RunMigrate, "--state", "failed", "--to", "NEW_NAME")))
 	case anyRunAllows(item, workflowapi.Rerun) || int64(len(item.Runs)) < item.Count:
 		choices = append(choices, choose("correct the cause, then start them again:", forListedRuns(item, workflowapi.Rerun)))
 	default:

@@ -26,7 +26,7 @@ To call a tool, use signalbox send CHANNEL --tool NAME.`,
 			return a.DefinitionNames(cmd, "channel"), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, args []string) error {
-			tools, err := client.Call(ctx, c, channelapi.ListTools, wire.Name{Name: args[0]})
+			tools, err := c.Call(ctx, channelapi.ListTools, wire.Name{Name: args[0]})
 			if err != nil {
 				return fmt.Errorf("list tools: %w", err)
 			}

@@ -11,9 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -33,7 +34,7 @@ purge it.`,
   signalbox topics -o json | jq '.[] | select(.oldest_seconds > 60)'`,
 		Args: command.Args(0, 0, ""), Annotations: map[string]string{command.NeedsNoChild: "yes"},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			all, err := c.Subscriptions(ctx)
+			all, err := c.List(ctx, topicapi.ListSubscriptions, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list subscriptions: %w", err)
 			}
@@ -44,12 +45,12 @@ purge it.`,
 	return cmd
 }
 
-func subscriptionTable(o *screen.Screen, all []client.Subscription) {
+func subscriptionTable(o *screen.Screen, all []topicapi.Subscription) {
 	if len(all) == 0 {
 		o.Line("no subscriptions; create a channel with transport=topic or async=true")
 		return
 	}
-	styles := map[string]screen.Style{"paused": screen.Yellow, api.SubscriptionActive: screen.Green, api.SubscriptionDisabled: screen.Yellow, api.SubscriptionOrphaned: screen.Red}
+	styles := map[string]screen.Style{"paused": screen.Yellow, topicapi.SubscriptionActive: screen.Green, topicapi.SubscriptionDisabled: screen.Yellow, topicapi.SubscriptionOrphaned: screen.Red}
 	var rows [][]screen.Cell
 	for _, s := range all {
 		state := screen.Pick(s.Paused, "paused", s.State)
@@ -64,13 +65,13 @@ func subscriptionTable(o *screen.Screen, all []client.Subscription) {
 	}
 	o.Table([]string{"TOPIC", "CHANNEL", "STATE", "DEPTH", "DELAYED", "OLDEST", "IN/S", "OUT/S", "DEAD"}, rows)
 	for _, s := range all {
-		if s.State == api.SubscriptionOrphaned {
+		if s.State == topicapi.SubscriptionOrphaned {
 			o.Line("%s", orphanedText(s))
 		}
 	}
 }
 
-func orphanedText(s client.Subscription) string {
+func orphanedText(s topicapi.Subscription) string {
 	why := "the channel " + s.ID + " was deleted"
 	switch {
 	case s.FormerChannel != "":
@@ -83,20 +84,20 @@ func orphanedText(s client.Subscription) string {
 
 // findSubscription returns the subscription with a channel name or ID. retry is the command to
 // suggest, as a format for the ID.
-func findSubscription(ctx context.Context, c *client.Client, name, retry string) (client.Subscription, error) {
-	all, err := c.Subscriptions(ctx)
+func findSubscription(ctx context.Context, c *client.Client, name, retry string) (topicapi.Subscription, error) {
+	all, err := c.List(ctx, topicapi.ListSubscriptions, wire.None{})
 	if err != nil {
-		return client.Subscription{}, fmt.Errorf("list subscriptions: %w", err)
+		return topicapi.Subscription{}, fmt.Errorf("list subscriptions: %w", err)
 	}
-	if i := slices.IndexFunc(all, func(s client.Subscription) bool { return name != "" && (s.Channel == name || s.ID == name) }); i >= 0 {
+	if i := slices.IndexFunc(all, func(s topicapi.Subscription) bool { return name != "" && (s.Channel == name || s.ID == name) }); i >= 0 {
 		return all[i], nil
 	}
-	return client.Subscription{}, noSubscription(all, name, retry)
+	return topicapi.Subscription{}, noSubscription(all, name, retry)
 }
 
 // noSubscription explains a name that no subscription has. A former name does not select a
 // backlog, because several deleted channels can share it.
-func noSubscription(all []client.Subscription, name, retry string) error {
+func noSubscription(all []topicapi.Subscription, name, retry string) error {
 	for _, s := range all {
 		if name != "" && s.FormerChannel == name {
 			return command.Failf(command.ExitNotFound, "the channel %s was deleted in revision %d, so its backlog is selected by ID", name, s.DeletedIn).
@@ -107,13 +108,13 @@ func noSubscription(all []client.Subscription, name, retry string) error {
 }
 
 // completeSubscription completes the first argument with a field of the subscriptions.
-func (a *app) completeSubscription(field func(client.Subscription) string) command.Completer {
+func (a *app) completeSubscription(field func(topicapi.Subscription) string) command.Completer {
 	return func(cmd *cobra.Command, given []string, _ string) ([]string, cobra.ShellCompDirective) {
 		if len(given) > 0 {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
 		return a.Ask(cmd, func(ctx context.Context, c *client.Client) (names []string, err error) {
-			all, err := c.Subscriptions(ctx)
+			all, err := c.List(ctx, topicapi.ListSubscriptions, wire.None{})
 			for _, s := range all {
 				if name := field(s); name != "" && !slices.Contains(names, name) {
 					names = append(names, name)
@@ -125,7 +126,7 @@ func (a *app) completeSubscription(field func(client.Subscription) string) comma
 }
 
 func newPublish(a *app) *cobra.Command {
-	var in client.Publish
+	var in topicapi.Publish
 	var data string
 	cmd := &cobra.Command{
 		Use: "publish TOPIC", Short: "Publish a message to a topic",
@@ -135,7 +136,7 @@ the topic has no subscription, nothing is stored and the exit code is 3.`,
   signalbox topics publish orders -d @order.json --id order-1001 --key customer-7
   signalbox topics publish reminders -d '{"order": 1001}' --delay 24h`,
 		Args:              command.Args(1, 1, "TOPIC"),
-		ValidArgsFunction: a.completeSubscription(func(s client.Subscription) string { return s.Topic }),
+		ValidArgsFunction: a.completeSubscription(func(s topicapi.Subscription) string { return s.Topic }),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) (err error) {
 			if in.Body, err = a.CallInput(data); err != nil {
 				return err
@@ -143,7 +144,7 @@ the topic has no subscription, nothing is stored and the exit code is 3.`,
 			if in.Body == nil {
 				return command.Usagef("the message is missing").Trying(`add -d '{"order": 1001}'`)
 			}
-			out, err := c.Publish(ctx, given[0], in)
+			out, err := c.Call(ctx, topicapi.PublishOp, wire.WithNameAndBody(given[0], in))
 			if err != nil {
 				return fmt.Errorf("publish to %s: %w", given[0], err)
 			}
@@ -174,26 +175,26 @@ has its key, --unreadable deletes only such messages.
 Requires the admin role and is recorded in the audit log.`,
 		Example:           `  signalbox topics purge billing --yes`,
 		Args:              command.Args(1, 1, "CHANNEL"),
-		ValidArgsFunction: a.completeSubscription(func(s client.Subscription) string { return cmp.Or(s.Channel, s.ID) }),
+		ValidArgsFunction: a.completeSubscription(func(s topicapi.Subscription) string { return cmp.Or(s.Channel, s.ID) }),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			name := odb.CleanName(given[0])
 			s, err := findSubscription(ctx, c, name, "signalbox topics purge %s")
 			if err != nil {
 				return err
 			}
-			if orphaned && s.State != api.SubscriptionOrphaned {
+			if orphaned && s.State != topicapi.SubscriptionOrphaned {
 				return command.Failf(command.ExitConflict, "the backlog has a consumer again, %s; nothing was deleted", s.Channel)
 			}
-			purge, what := c.PurgeSubscription, screen.Plural(s.Depth+s.Delayed, "undelivered message")
+			what := screen.Plural(s.Depth+s.Delayed, "undelivered message")
 			if unreadable {
-				purge, what = c.PurgeUnreadable, "the unreadable messages"
+				what = "the unreadable messages"
 			}
 			if !yes {
 				if err := a.Confirm(fmt.Sprintf("permanently delete %s of %s", what, screen.Clean(name))); err != nil {
 					return err
 				}
 			}
-			out, err := purge(ctx, s.ID)
+			out, err := c.Call(ctx, topicapi.PurgeSubscription, topicapi.PurgeSubscriptionInput{ID: s.ID, Unreadable: unreadable})
 			if err != nil {
 				return fmt.Errorf("purge %s: %w", name, err)
 			}

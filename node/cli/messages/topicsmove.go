@@ -7,9 +7,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -34,7 +34,7 @@ Requires the admin role and is recorded in the audit log.`,
 			if err != nil {
 				return err
 			}
-			out, err := c.MoveSubscription(ctx, s.ID, channel)
+			out, err := c.Call(ctx, topicapi.MoveSubscription, topicapi.MoveSubscriptionInput{ID: s.ID, Body: topicapi.MoveBacklog{Channel: channel}})
 			if err != nil {
 				return fmt.Errorf("move messages to %s: %w", channel, err)
 			}
@@ -47,8 +47,8 @@ Requires the admin role and is recorded in the audit log.`,
 
 // completeMove completes the ID of an orphaned backlog, and then a channel that has a queue.
 func (a *app) completeMove(cmd *cobra.Command, given []string, prefix string) ([]string, cobra.ShellCompDirective) {
-	return a.completeSubscription(func(s client.Subscription) string {
-		switch orphaned := s.State == api.SubscriptionOrphaned; {
+	return a.completeSubscription(func(s topicapi.Subscription) string {
+		switch orphaned := s.State == topicapi.SubscriptionOrphaned; {
 		case orphaned && len(given) == 0:
 			return s.ID
 		case !orphaned && len(given) == 1:

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -26,7 +27,7 @@ the correlation ID.`,
   signalbox trace 0193d5c2a7f1 -o json | jq '.spans[] | select(.error)'`,
 		Args: command.Args(1, 1, "CORRELATION-ID"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			t, err := c.Trace(ctx, given[0])
+			t, err := c.Call(ctx, messageapi.GetTrace, messageapi.TraceInput{CID: given[0]})
 			if err != nil {
 				return fmt.Errorf("trace %s: %w", screen.Clean(given[0]), err)
 			}
@@ -39,7 +40,7 @@ the correlation ID.`,
 }
 
 // unknown says why nothing may be known of a correlation id.
-func unknown(t client.Trace) error {
+func unknown(t messageapi.Trace) error {
 	why := "not found; the ID is unknown, the request succeeded and was not recorded, or the record has expired"
 	if missing := t.Coverage.Missing; len(missing) > 0 {
 		why += "; " + strings.Join(missing, ", ") + " did not respond"
@@ -51,7 +52,7 @@ func unknown(t client.Trace) error {
 	return command.Failf(command.ExitNotFound, "trace %s: %s", screen.Clean(t.CID), strings.Join(reasons, "; ")).Trying("signalbox messages --since 1h")
 }
 
-func show(o *screen.Screen, t client.Trace) {
+func show(o *screen.Screen, t messageapi.Trace) {
 	for _, m := range t.Messages {
 		showMessage(o, m)
 	}
@@ -81,26 +82,26 @@ func show(o *screen.Screen, t client.Trace) {
 }
 
 // showNextStep says how a message was resolved, or how to resolve it.
-func showNextStep(o *screen.Screen, m client.Message) {
+func showNextStep(o *screen.Screen, m messageapi.Message) {
 	switch r := m.Resolution; {
 	case m.Workflow != "":
 		o.Line("workflow run: signalbox workflow show %s", screen.Clean(screen.Quote(m.Workflow)+" "+screen.Quote(m.Run)))
 	case r != nil:
 		text := state(m) + screen.Pick(r.By == "", "", " by "+r.By) + screen.Pick(r.At.IsZero(), "", " at "+screen.LocalTime(r.At))
 		o.Line("%s", screen.Clean(text+screen.Pick(r.CID == "" || r.CID == m.CID, "", "; signalbox trace "+r.CID)))
-	case m.State == client.MessageRetrying:
+	case m.State == messageapi.MessageRetrying:
 		o.Line("retrying: another attempt will follow")
 	case m.Outcome != "done" && !m.Batch:
 		if m.Input || m.Channel != "" && m.Source != "" {
 			o.Line("to resend:   signalbox messages resend %s", m.ID)
 		}
-		if m.State == client.MessageFailed {
+		if m.State == messageapi.MessageFailed {
 			o.Line("to discard:  signalbox messages discard %s", m.ID)
 		}
 	}
 }
 
-func showMessage(o *screen.Screen, m client.Message) {
+func showMessage(o *screen.Screen, m messageapi.Message) {
 	name := messageName(m)
 	outcome := o.Paint(outcomeStyle(m.Outcome), m.Outcome) + " after"
 	if m.Outcome == "done" {
@@ -127,8 +128,8 @@ func showMessage(o *screen.Screen, m client.Message) {
 }
 
 // showSpans writes a tree: what was done within something stands below it.
-func showSpans(o *screen.Screen, t client.Trace) {
-	below := map[string][]client.Span{}
+func showSpans(o *screen.Screen, t messageapi.Trace) {
+	below := map[string][]messageapi.Span{}
 	for _, s := range t.Spans {
 		below[s.Parent] = append(below[s.Parent], s)
 	}
@@ -154,7 +155,7 @@ func showSpans(o *screen.Screen, t client.Trace) {
 const maxCellBytes = 80
 
 // label names what was done.
-func label(s client.Span) string {
+func label(s messageapi.Span) string {
 	switch s.Kind {
 	case "message":
 		return s.Name

@@ -122,7 +122,7 @@ type runAction struct {
 	version      int64
 	data, result string
 	until        string
-	in           api.WorkflowAction
+	in           workflowapi.WorkflowAction
 }
 
 func newRunAction(a *app, state string, cmd *cobra.Command) *runAction {
@@ -141,12 +141,12 @@ func (r *runAction) versionFlag() {
 }
 
 func (r *runAction) decidesStep() bool {
-	return r.cmd.Name() == api.RunRetry || r.cmd.Name() == api.RunSettle
+	return r.cmd.Name() == workflowapi.RunRetry || r.cmd.Name() == workflowapi.RunSettle
 }
 
 func (r *runAction) run(ctx context.Context, c *client.Client, given []string) (err error) {
 	last := len(given) - 1
-	if r.cmd.Name() == api.RunSignal {
+	if r.cmd.Name() == workflowapi.RunSignal {
 		r.in.Signal, given = given[last], given[:last]
 	}
 	if r.in.Result = []byte(r.result); r.result != "" && !json.Valid(r.in.Result) {
@@ -167,8 +167,8 @@ func (r *runAction) run(ctx context.Context, c *client.Client, given []string) (
 	if err := r.listed.Require(len(refs) > 0); err != nil {
 		return err
 	}
-	var unmoved []api.WorkflowOutcome
-	if r.cmd.Name() == api.RunMigrate && !r.in.DryRun {
+	var unmoved []workflowapi.WorkflowOutcome
+	if r.cmd.Name() == workflowapi.RunMigrate && !r.in.DryRun {
 		if refs, unmoved, err = r.preview(ctx, c, refs); err != nil {
 			return err
 		}
@@ -187,7 +187,7 @@ func (r *runAction) run(ctx context.Context, c *client.Client, given []string) (
 }
 
 // selectRuns lists all pages before anything changes, so that no run is selected twice.
-func (r *runAction) selectRuns(ctx context.Context, c *client.Client, given []string) (refs []api.WorkflowRunRef, err error) {
+func (r *runAction) selectRuns(ctx context.Context, c *client.Client, given []string) (refs []workflowapi.WorkflowRunRef, err error) {
 	if r.all == (len(given) == 2) {
 		return nil, command.Usagef("specify either the ID of a run or --all").Trying("%s --help", r.cmd.CommandPath())
 	}
@@ -202,16 +202,16 @@ func (r *runAction) selectRuns(ctx context.Context, c *client.Client, given []st
 		if q != (workflowapi.ListWorkflowRunsInput{}) {
 			return nil, command.Usagef("--state, --step, --reason and --search select runs, and require --all")
 		}
-		return []api.WorkflowRunRef{{Workflow: given[0], ID: given[1], Version: r.version}}, nil
+		return []workflowapi.WorkflowRunRef{{Workflow: given[0], ID: given[1], Version: r.version}}, nil
 	}
 	q.Workflow, q.State = cmp.Or(given...), cmp.Or(q.State, r.state)
 	if q.Workflow == "" && len(given) > 0 {
 		return nil, command.Usagef("the workflow's name is empty")
 	}
 	runs, _, err := listRuns(ctx, c, q)
-	runs = slices.DeleteFunc(runs, func(run api.WorkflowRun) bool { return !r.wasListed(run) })
-	differs := func(run api.WorkflowRun) bool { return run.Step != runs[0].Step }
-	if decides := r.cmd.Name() == api.RunSettle || r.decidesStep() && q.Reason == api.ParkedUnknown; decides && r.in.Step == "" && slices.ContainsFunc(runs, differs) {
+	runs = slices.DeleteFunc(runs, func(run workflowapi.WorkflowRun) bool { return !r.wasListed(run) })
+	differs := func(run workflowapi.WorkflowRun) bool { return run.Step != runs[0].Step }
+	if decides := r.cmd.Name() == workflowapi.RunSettle || r.decidesStep() && q.Reason == workflowapi.ParkedUnknown; decides && r.in.Step == "" && slices.ContainsFunc(runs, differs) {
 		return nil, command.Usagef("these runs are parked at different steps; select one with --step")
 	}
 	if r.isRepair() {
@@ -220,12 +220,12 @@ func (r *runAction) selectRuns(ctx context.Context, c *client.Client, given []st
 	unknown := 0
 	for _, run := range runs {
 		switch {
-		case r.in.Step != "" && !slices.ContainsFunc(run.Pending, func(e api.WorkflowEvent) bool { return e.Label() == r.in.Step }):
+		case r.in.Step != "" && !slices.ContainsFunc(run.Pending, func(e workflowapi.WorkflowEvent) bool { return e.Label() == r.in.Step }):
 		case run.MovedTo != "":
-		case r.cmd.Name() == api.RunRetry && run.Reason == api.ParkedUnknown && q.Reason == "":
+		case r.cmd.Name() == workflowapi.RunRetry && run.Reason == workflowapi.ParkedUnknown && q.Reason == "":
 			unknown++
 		default: // without a version, which the user has not seen, the node rejects a repeated decision
-			refs = append(refs, api.WorkflowRunRef{Workflow: run.Workflow, ID: run.ID})
+			refs = append(refs, workflowapi.WorkflowRunRef{Workflow: run.Workflow, ID: run.ID})
 		}
 	}
 	if unknown > 0 {
@@ -235,17 +235,17 @@ func (r *runAction) selectRuns(ctx context.Context, c *client.Client, given []st
 }
 
 // wasListed applies --listed. The to-do list omits the failed runs that have a reason, such as closed.
-func (r *runAction) wasListed(run api.WorkflowRun) bool {
+func (r *runAction) wasListed(run workflowapi.WorkflowRun) bool {
 	omitted := run.State == string(odb.WorkflowFailed) && run.Reason != r.filter.Reason
 	return !r.listed.Given() || r.listed.Includes(run.Updated) && !omitted
 }
 
 // preview shows a dry run on stderr, and separates the runs that it would change from the others.
-func (r *runAction) preview(ctx context.Context, c *client.Client, refs []api.WorkflowRunRef) (changing []api.WorkflowRunRef, others []api.WorkflowOutcome, err error) {
+func (r *runAction) preview(ctx context.Context, c *client.Client, refs []workflowapi.WorkflowRunRef) (changing []workflowapi.WorkflowRunRef, others []workflowapi.WorkflowOutcome, err error) {
 	all, err := r.send(ctx, c, refs, true)
 	for _, o := range all {
 		if o.Changed {
-			changing = append(changing, api.WorkflowRunRef{Workflow: o.Workflow, ID: o.ID})
+			changing = append(changing, workflowapi.WorkflowRunRef{Workflow: o.Workflow, ID: o.ID})
 		} else {
 			others = append(others, o)
 		}
@@ -256,9 +256,9 @@ func (r *runAction) preview(ctx context.Context, c *client.Client, refs []api.Wo
 	return changing, others, err
 }
 
-func (r *runAction) send(ctx context.Context, c *client.Client, refs []api.WorkflowRunRef, dryRun bool) (all []api.WorkflowOutcome, err error) {
+func (r *runAction) send(ctx context.Context, c *client.Client, refs []workflowapi.WorkflowRunRef, dryRun bool) (all []workflowapi.WorkflowOutcome, err error) {
 	in := r.in
-	for part := range slices.Chunk(refs, api.MaxWorkflowAction) {
+	for part := range slices.Chunk(refs, workflowapi.MaxWorkflowAction) {
 		in.Runs, in.DryRun = part, dryRun
 		out, err := c.ActOnWorkflowRuns(ctx, r.cmd.Name(), in)
 		if err != nil && len(all) > 0 {
@@ -273,13 +273,13 @@ func (r *runAction) send(ctx context.Context, c *client.Client, refs []api.Workf
 }
 
 // failure returns an error if the action failed on any run.
-func (r *runAction) failure(all []api.WorkflowOutcome) error {
-	failed := slices.DeleteFunc(slices.Clone(all), func(o api.WorkflowOutcome) bool { return o.Code == "" })
+func (r *runAction) failure(all []workflowapi.WorkflowOutcome) error {
+	failed := slices.DeleteFunc(slices.Clone(all), func(o workflowapi.WorkflowOutcome) bool { return o.Code == "" })
 	switch {
 	case len(failed) == 0:
 		return nil
 	case r.all:
-		onlyConflicts := !slices.ContainsFunc(failed, func(o api.WorkflowOutcome) bool { return o.Code != api.CodeConflict })
+		onlyConflicts := !slices.ContainsFunc(failed, func(o workflowapi.WorkflowOutcome) bool { return o.Code != api.CodeConflict })
 		exit := command.ExitFailed
 		if onlyConflicts && r.listed.Given() {
 			exit = command.ExitConflict
@@ -290,7 +290,7 @@ func (r *runAction) failure(all []api.WorkflowOutcome) error {
 	return command.Failf(cmp.Or(exit, command.ExitFailed), "cannot %s run %s: %s", r.cmd.Name(), screen.Clean(failed[0].ID), screen.Clean(failed[0].Detail))
 }
 
-func showRunOutcomes(o *screen.Screen, all []api.WorkflowOutcome, dryRun bool) {
+func showRunOutcomes(o *screen.Screen, all []workflowapi.WorkflowOutcome, dryRun bool) {
 	if len(all) == 0 {
 		o.Line("no runs match")
 		return

@@ -8,7 +8,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire/workflowapi"
@@ -69,16 +68,16 @@ func (r *runAction) isRepair() bool {
 
 // selectForRepair returns the listed runs to which the action applies. They have their versions, so that a run that
 // another operator changes meanwhile is skipped.
-func (r *runAction) selectForRepair(runs []api.WorkflowRun, q workflowapi.ListWorkflowRunsInput) (refs []api.WorkflowRunRef) {
+func (r *runAction) selectForRepair(runs []workflowapi.WorkflowRun, q workflowapi.ListWorkflowRunsInput) (refs []workflowapi.WorkflowRunRef) {
 	name, unknown := r.cmd.Name(), 0
 	for _, run := range runs {
 		switch {
 		case name == workflowapi.Rerun && run.Reason != q.Reason: // closed, moved, or handled by its parent
 		case name != workflowapi.Rerun && !slices.Contains(run.Actions, name):
-		case name == workflowapi.Close && run.Reason == api.ParkedUnknown && q.Reason == "":
+		case name == workflowapi.Close && run.Reason == workflowapi.ParkedUnknown && q.Reason == "":
 			unknown++
 		default:
-			refs = append(refs, api.WorkflowRunRef{Workflow: run.Workflow, ID: run.ID, Version: run.Version})
+			refs = append(refs, workflowapi.WorkflowRunRef{Workflow: run.Workflow, ID: run.ID, Version: run.Version})
 		}
 	}
 	if unknown > 0 {
@@ -88,12 +87,12 @@ func (r *runAction) selectForRepair(runs []api.WorkflowRun, q workflowapi.ListWo
 }
 
 // confirmWarnings shows a user at a terminal the warnings of a dry run, and asks whether to continue.
-func (r *runAction) confirmWarnings(ctx context.Context, c *client.Client, refs []api.WorkflowRunRef) error {
+func (r *runAction) confirmWarnings(ctx context.Context, c *client.Client, refs []workflowapi.WorkflowRunRef) error {
 	if !command.IsTerminal(r.Env.Stdin) {
 		return nil
 	}
 	all, err := r.send(ctx, c, refs, true)
-	warned := slices.DeleteFunc(all, func(o api.WorkflowOutcome) bool { return o.Warning == "" })
+	warned := slices.DeleteFunc(all, func(o workflowapi.WorkflowOutcome) bool { return o.Warning == "" })
 	if err != nil || len(warned) == 0 {
 		return err
 	}
@@ -101,7 +100,7 @@ func (r *runAction) confirmWarnings(ctx context.Context, c *client.Client, refs 
 	return r.Confirm("rerun despite these warnings")
 }
 
-func runDetail(o api.WorkflowOutcome) string {
+func runDetail(o workflowapi.WorkflowOutcome) string {
 	var parts []string
 	if o.Detail != "" {
 		parts = append(parts, o.Detail)

@@ -9,7 +9,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/wire"
@@ -68,13 +67,13 @@ func runFilterFlags(cmd *cobra.Command, q *workflowapi.ListWorkflowRunsInput) {
 }
 
 // listRuns reads pages until it has q.Limit runs, or all if that is 0.
-func listRuns(ctx context.Context, c *client.Client, q workflowapi.ListWorkflowRunsInput) (runs []api.WorkflowRun, more bool, err error) {
+func listRuns(ctx context.Context, c *client.Client, q workflowapi.ListWorkflowRunsInput) (runs []workflowapi.WorkflowRun, more bool, err error) {
 	for limit := int(q.Limit); ; {
 		q.Limit = 1000
 		if limit > 0 {
 			q.Limit = min(q.Limit, wire.Limit(limit-len(runs)))
 		}
-		page, err := client.Call(ctx, c, workflowapi.ListWorkflowRuns, q)
+		page, err := c.Call(ctx, workflowapi.ListWorkflowRuns, q)
 		if err != nil {
 			return nil, false, err
 		}
@@ -89,14 +88,14 @@ func listRuns(ctx context.Context, c *client.Client, q workflowapi.ListWorkflowR
 }
 
 // findWorkflows returns the workflow with a name, or all if it is empty.
-func findWorkflows(ctx context.Context, c *client.Client, name string) ([]api.Workflow, error) {
-	all, err := c.Workflows(ctx)
+func findWorkflows(ctx context.Context, c *client.Client, name string) ([]workflowapi.Workflow, error) {
+	all, err := c.List(ctx, workflowapi.ListWorkflows, wire.None{})
 	if err != nil || name == "" {
 		return all, err
 	}
 	for _, w := range all {
 		if w.Name == name {
-			return []api.Workflow{w}, nil
+			return []workflowapi.Workflow{w}, nil
 		}
 	}
 	return nil, command.Failf(command.ExitNotFound, "there is no workflow %q", name).Trying("signalbox workflows --summary")
@@ -119,7 +118,7 @@ func (a *app) summarizeWorkflows(ctx context.Context, c *client.Client, name str
 	return a.Show(all, func(o *screen.Screen) { o.Table([]string{"WORKFLOW", "STATE", "STEP", "RUNS"}, rows) })
 }
 
-func showRuns(o *screen.Screen, runs []api.WorkflowRun) {
+func showRuns(o *screen.Screen, runs []workflowapi.WorkflowRun) {
 	if len(runs) == 0 {
 		o.Line("no runs")
 		return
@@ -131,7 +130,7 @@ func showRuns(o *screen.Screen, runs []api.WorkflowRun) {
 	o.Table([]string{"WORKFLOW", "ID", "STATE", "STEP", "REASON", "STARTED", "DUE"}, rows)
 }
 
-func runState(r api.WorkflowRun) string {
+func runState(r workflowapi.WorkflowRun) string {
 	return r.State + screen.Pick(r.Undoing, ", undoing", "") + screen.Pick(r.Overdue, ", overdue", "")
 }
 
@@ -143,7 +142,7 @@ can read it. The table shortens them; -o json has them in full.`,
 		Example: "  signalbox workflow show orders.ship order-4711",
 		Args:    command.Args(2, 2, "NAME ID"), ValidArgsFunction: a.CompleteService,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			run, err := c.WorkflowRun(ctx, given[0], given[1])
+			run, err := c.Call(ctx, workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: given[0], ID: given[1]})
 			if err != nil {
 				return err
 			}
@@ -156,7 +155,7 @@ can read it. The table shortens them; -o json has them in full.`,
 	}
 }
 
-func showRunFacts(o *screen.Screen, r api.WorkflowRunDetail) {
+func showRunFacts(o *screen.Screen, r workflowapi.WorkflowRunDetail) {
 	var keys []string
 	for _, k := range r.Keys {
 		keys = append(keys, k.Name+"="+k.Value)
@@ -194,7 +193,7 @@ func showRunFacts(o *screen.Screen, r api.WorkflowRunDetail) {
 	o.Facts(facts...)
 }
 
-func showRunEvents(o *screen.Screen, r api.WorkflowRunDetail) {
+func showRunEvents(o *screen.Screen, r workflowapi.WorkflowRunDetail) {
 	var rows [][]screen.Cell
 	for _, e := range append(r.Events, r.Pending...) {
 		outcome := cmp.Or(describeRunError(e.Error), e.Signal, shortValue(e.Result), screen.Pick(e.Kind == "wait" && e.Status == "", "timeout", ""))
@@ -211,7 +210,7 @@ func showRunEvents(o *screen.Screen, r api.WorkflowRunDetail) {
 	o.Table([]string{"TIME", "EVENT", "NAME", "SERVICE", "ATTEMPTS", "BY", "INPUT", "OUTCOME"}, rows)
 }
 
-func showRunChildren(o *screen.Screen, children []api.WorkflowEvent) {
+func showRunChildren(o *screen.Screen, children []workflowapi.WorkflowEvent) {
 	if len(children) == 0 {
 		return
 	}
@@ -226,14 +225,14 @@ func showRunChildren(o *screen.Screen, children []api.WorkflowEvent) {
 func shortValue(value []byte) string { return textlimit.Runes(string(value), 60) }
 
 // describeRequest has the whole input, in which two requests may differ.
-func describeRequest(e *api.WorkflowEvent) string {
+func describeRequest(e *workflowapi.WorkflowEvent) string {
 	if e == nil {
 		return ""
 	}
 	return strings.TrimSpace(strings.Join([]string{e.Kind, e.Name, e.Service, string(e.Input)}, " "))
 }
 
-func describeRunError(e *api.WorkflowError) string {
+func describeRunError(e *workflowapi.WorkflowError) string {
 	if e == nil {
 		return ""
 	}

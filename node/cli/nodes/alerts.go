@@ -11,9 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 func newAlerts(a *app) *cobra.Command {
@@ -27,7 +29,7 @@ is unavailable.`,
   signalbox alerts -o json | jq '.[] | select(.severity == "critical")'`,
 		Args: command.Args(0, 0, ""), Annotations: map[string]string{command.NeedsNoChild: "yes"},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			list, err := c.Alerts(ctx)
+			list, err := c.Call(ctx, alertapi.ListAlerts, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list alerts: %w", err)
 			}
@@ -38,7 +40,7 @@ is unavailable.`,
 	return cmd
 }
 
-func showAlerts(o *screen.Screen, list client.Alerts) {
+func showAlerts(o *screen.Screen, list alertapi.Alerts) {
 	var rows [][]screen.Cell
 	failures := map[string]bool{}
 	for _, alert := range list.Items {
@@ -71,13 +73,13 @@ func showAlerts(o *screen.Screen, list client.Alerts) {
 }
 
 func severityCell(severity string) screen.Cell {
-	if severity == api.HealthCritical {
+	if severity == healthapi.HealthCritical {
 		return screen.Styled(screen.Red, severity)
 	}
 	return screen.Styled(screen.Yellow, screen.Clean(severity))
 }
 
-func alertState(alert client.Alert) string {
+func alertState(alert alertapi.Alert) string {
 	var states []string
 	if alert.AcknowledgedBy != "" {
 		states = append(states, "acknowledged by "+alert.AcknowledgedBy)
@@ -88,7 +90,7 @@ func alertState(alert client.Alert) string {
 	return cmp.Or(strings.Join(states, ", "), "firing")
 }
 
-func describeMute(m client.AlertMute) string {
+func describeMute(m alertapi.AlertMute) string {
 	text := fmt.Sprintf("mute %s: rule %s, object %s, until %s, by %s", m.ID, cmp.Or(m.Rule, "*"), cmp.Or(m.Object, "*"), screen.LocalTime(m.Until), m.By)
 	if !m.From.IsZero() {
 		text += ", scheduled for " + screen.LocalTime(m.From)
@@ -106,7 +108,7 @@ func (a *app) completeAlerts(mutes bool) command.Completer {
 			return nil, cobra.ShellCompDirectiveNoFileComp
 		}
 		return a.Ask(cmd, func(ctx context.Context, c *client.Client) (ids []string, err error) {
-			list, err := c.Alerts(ctx)
+			list, err := c.Call(ctx, alertapi.ListAlerts, wire.None{})
 			if mutes {
 				for _, m := range list.Mutes {
 					ids = append(ids, m.ID)
@@ -129,7 +131,7 @@ until its condition ends, and the recovery is still notified.`,
 		Example: `  signalbox alerts ack "$(signalbox alerts -o json | jq -r '.[0].id')"`,
 		Args:    command.Args(1, 1, "INCIDENT"), ValidArgsFunction: a.completeAlerts(false),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			alert, err := c.AcknowledgeAlert(ctx, given[0])
+			alert, err := c.Call(ctx, alertapi.AcknowledgeAlert, wire.ID{ID: given[0]})
 			if err != nil {
 				return err
 			}
@@ -141,7 +143,7 @@ until its condition ends, and the recovery is still notified.`,
 }
 
 func newAlertMute(a *app) *cobra.Command {
-	var in client.MuteRequest
+	var in alertapi.MuteRequest
 	var all bool
 	var from string
 	cmd := &cobra.Command{
@@ -171,7 +173,7 @@ notified then. An alert that was already notified still sends its recovery.`,
 			if in.From, err = command.FlagTime("--from", from, time.Now(), true); err != nil {
 				return err
 			}
-			mute, err := c.MuteAlerts(ctx, in)
+			mute, err := c.Call(ctx, alertapi.MuteAlerts, wire.WithBody(in))
 			if err != nil {
 				return err
 			}
@@ -188,7 +190,7 @@ notified then. An alert that was already notified still sends its recovery.`,
 }
 
 func subjectOfAlert(ctx context.Context, c *client.Client, id string) (rule, object string, err error) {
-	list, err := c.Alerts(ctx)
+	list, err := c.Call(ctx, alertapi.ListAlerts, wire.None{})
 	if err != nil {
 		return "", "", fmt.Errorf("list alerts: %w", err)
 	}
@@ -208,7 +210,7 @@ open. "signalbox alerts" lists the mutes with their IDs.`,
 		Example: `  signalbox alerts unmute "$(signalbox alerts mute --all -o json | jq -r .id)"`,
 		Args:    command.Args(1, 1, "MUTE"), ValidArgsFunction: a.completeAlerts(true),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			if err := c.UnmuteAlerts(ctx, given[0]); err != nil {
+			if err := c.Do(ctx, alertapi.UnmuteAlerts, wire.ID{ID: given[0]}); err != nil {
 				return err
 			}
 			return a.Show(map[string]string{"removed": given[0]}, func(o *screen.Screen) { o.Line("removed the mute %s", screen.Clean(given[0])) })

@@ -10,9 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alertapi"
 	"signalbox.internal/odb"
 )
 
@@ -29,9 +30,9 @@ func newAlertEvents(a *app) *cobra.Command {
 			if limit < 1 {
 				return command.Usagef("--limit is %d; it must be at least 1", limit)
 			}
-			events := []client.AlertEvent{}
+			events := []alertapi.AlertEvent{}
 			for after := ""; len(events) < limit; {
-				page, err := c.AlertEvents(ctx, incident, after, min(limit-len(events), 1000))
+				page, err := c.Call(ctx, alertapi.ListAlertEvents, alertapi.ListAlertEventsInput{Incident: incident, After: after, Limit: wire.Limit(min(limit-len(events), 1000))})
 				if err != nil {
 					return fmt.Errorf("list alert events: %w", err)
 				}
@@ -47,14 +48,14 @@ func newAlertEvents(a *app) *cobra.Command {
 	return cmd
 }
 
-func showAlertEvents(o *screen.Screen, events []client.AlertEvent) {
+func showAlertEvents(o *screen.Screen, events []alertapi.AlertEvent) {
 	if len(events) == 0 {
 		o.Line("no events")
 		return
 	}
 	var rows [][]screen.Cell
 	for _, e := range events {
-		failure := screen.StyleIf(e.Type == api.AlertFired || e.Type == api.AlertNotifyFailed, screen.Red)
+		failure := screen.StyleIf(e.Type == alertapi.AlertFired || e.Type == alertapi.AlertNotifyFailed, screen.Red)
 		rows = append(rows, screen.Row(
 			screen.When(e.At), screen.Styled(failure, screen.Clean(e.Type)), screen.OrDash(e.Incident), cmp.Or(e.Rule, "*"), cmp.Or(e.Object, "*"),
 			screen.OrDash(cmp.Or(e.By, e.Notifier)), screen.OrDash(e.Message),
@@ -72,16 +73,17 @@ before its alert fires.`,
 		Example: `  signalbox alerts rules`,
 		Args:    command.Args(0, 0, ""),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			rules, err := c.AlertRules(ctx)
+			list, err := c.Call(ctx, alertapi.ListAlertRules, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list alert rules: %w", err)
 			}
+			rules := list.Items
 			return a.Show(rules, func(o *screen.Screen) { showAlertRules(o, rules) })
 		}),
 	}
 }
 
-func showAlertRules(o *screen.Screen, rules []api.AlertRule) {
+func showAlertRules(o *screen.Screen, rules []alertapi.AlertRule) {
 	var rows [][]screen.Cell
 	for _, r := range rules {
 		threshold := "-"
@@ -107,7 +109,7 @@ of the notifier's filters and of mutes. The exit code is 1 if the delivery fails
 			return a.CompleteDefinition(cmd, append([]string{"notifier"}, given...), prefix)
 		},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			result, err := c.TestNotifier(ctx, given[0])
+			result, err := c.Call(ctx, alertapi.TestNotifier, wire.Name{Name: given[0]})
 			if err != nil {
 				return err
 			}

@@ -11,8 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 func newLB(a *app) *cobra.Command {
@@ -41,7 +44,7 @@ requests or being much slower than the others.`,
   signalbox lb show -o json | jq '.nodes[] | select(.why) | .name, .why'`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			b, err := c.Balancer(ctx)
+			b, err := c.Call(ctx, nodeapi.GetBalancer, wire.None{})
 			if err != nil {
 				return fmt.Errorf("get load balancer status: %w", err)
 			}
@@ -73,7 +76,7 @@ requests or being much slower than the others.`,
 }
 
 // lineOfMissing names the nodes that did not answer.
-func lineOfMissing(o *screen.Screen, c client.Coverage) {
+func lineOfMissing(o *screen.Screen, c api.Coverage) {
 	if len(c.Missing) > 0 {
 		o.Line("results are incomplete: no response from %s", screen.Clean(strings.Join(c.Missing, ", ")))
 	}
@@ -89,7 +92,7 @@ node is queued.`,
   signalbox lb sessions -o json | jq '.items[] | select(.total_ms > 10000)'`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			p, err := c.Running(ctx, "")
+			p, err := c.Call(ctx, nodeapi.RunningRequests, nodeapi.RequestsInput{})
 			if err != nil {
 				return fmt.Errorf("list running requests: %w", err)
 			}
@@ -106,7 +109,7 @@ node is queued.`,
 }
 
 // lineOfRest says what a list of requests does not have.
-func lineOfRest(o *screen.Screen, p client.RequestRecords) {
+func lineOfRest(o *screen.Screen, p nodeapi.RequestRecords) {
 	if rest := p.Count - len(p.Items); rest > 0 {
 		o.Line("and %d more", rest)
 	}
@@ -124,7 +127,7 @@ memory until it restarts.`,
   signalbox lb errors -o json | jq '.items[] | select(.end == "busy") | .client'`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			p, err := c.Failed(ctx, "")
+			p, err := c.Call(ctx, nodeapi.FailedRequests, nodeapi.RequestsInput{})
 			if err != nil {
 				return fmt.Errorf("list failed requests: %w", err)
 			}
@@ -141,7 +144,7 @@ memory until it restarts.`,
 }
 
 // statusOf returns the status of the answer; empty: there was none.
-func statusOf(r client.RequestRecord) string {
+func statusOf(r nodeapi.RequestRecord) string {
 	if r.Status == 0 {
 		return ""
 	}
@@ -161,14 +164,14 @@ appear only in the access log, if it is enabled in the balancer definition.`,
   signalbox lb why 0193d5c2a7f1`,
 		Args: command.Args(1, 1, "NODE or CORRELATION-ID"), ValidArgsFunction: a.nodeNames(1),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			b, err := c.Balancer(ctx)
+			b, err := c.Call(ctx, nodeapi.GetBalancer, wire.None{})
 			if err != nil {
 				return fmt.Errorf("get load balancer status: %w", err)
 			}
 			for _, n := range b.Nodes {
 				if n.Name == given[0] {
-					b.Nodes = []client.Backend{n}
-					b.Views = slices.DeleteFunc(b.Views, func(v client.Backend) bool { return v.Name != n.Name })
+					b.Nodes = []nodeapi.Backend{n}
+					b.Views = slices.DeleteFunc(b.Views, func(v nodeapi.Backend) bool { return v.Name != n.Name })
 					return a.Show(b, func(o *screen.Screen) { whyNode(o, n, b) })
 				}
 			}
@@ -177,7 +180,7 @@ appear only in the access log, if it is enabled in the balancer definition.`,
 	}
 }
 
-func whyNode(o *screen.Screen, n client.Backend, b client.Balancer) {
+func whyNode(o *screen.Screen, n nodeapi.Backend, b nodeapi.Balancer) {
 	switch {
 	case n.Why != "":
 		o.Line("%s is %s: %s", screen.Clean(n.Name), n.State, screen.Clean(n.Why))
@@ -202,9 +205,9 @@ func whyNode(o *screen.Screen, n client.Backend, b client.Balancer) {
 }
 
 func (a *app) whyRequest(ctx context.Context, c *client.Client, cid string) error {
-	p, err := c.Running(ctx, cid)
+	p, err := c.Call(ctx, nodeapi.RunningRequests, nodeapi.RequestsInput{CID: cid})
 	if err == nil && len(p.Items) == 0 {
-		p, err = c.Failed(ctx, cid)
+		p, err = c.Call(ctx, nodeapi.FailedRequests, nodeapi.RequestsInput{CID: cid})
 	}
 	if err != nil {
 		return fmt.Errorf("look up request %s: %w", screen.Clean(cid), err)

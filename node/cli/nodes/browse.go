@@ -8,13 +8,16 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/deviceapi"
 	"signalbox.internal/odb/textlimit"
 )
 
 func newBrowse(a *app) *cobra.Command {
-	var q client.BrowseRequest
+	var q base.BrowseRequest
 	cmd := &cobra.Command{
 		Use: "browse CONNECTION [NODE]", Short: "List the objects and variables of an OPC UA server",
 		Long: `Lists the children of NODE, an OPC UA node ID, with the data type and current
@@ -36,7 +39,7 @@ If the server fails or its list is incomplete, the exit code is 1.`,
 			if len(given) > 1 {
 				q.Parent = given[1]
 			}
-			page, err := c.Browse(ctx, given[0], q)
+			page, err := c.Call(ctx, deviceapi.BrowseConnection, wire.WithNameAndBody(given[0], q))
 			if err != nil {
 				return fmt.Errorf("browse %s: %w", given[0], err)
 			}
@@ -53,7 +56,7 @@ If the server fails or its list is incomplete, the exit code is 1.`,
 	return cmd
 }
 
-func browseTable(o *screen.Screen, page client.BrowseResult) {
+func browseTable(o *screen.Screen, page base.BrowseResult) {
 	var rows [][]screen.Cell
 	for _, item := range page.Items {
 		access, value := "-", textlimit.Runes(cmp.Or(string(item.Value), item.Note, "-"), 60)

@@ -10,6 +10,9 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func newConnections(a *app) *cobra.Command {
@@ -26,11 +29,7 @@ is down on any node.`,
   signalbox connections -o json | jq -r '.[] | select(.state == "down") | .name'`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			ask := c.Connections
-			if everywhere {
-				ask = c.ConnectionsOfAll
-			}
-			all, err := ask(ctx)
+			all, err := c.List(ctx, statusapi.ListConnections, statusapi.ListConnectionsInput{All: everywhere})
 			if err != nil {
 				return fmt.Errorf("list connections: %w", err)
 			}
@@ -78,7 +77,7 @@ touch your data. If one fails, the exit code is 1.`,
 			if verify {
 				return verifyConnection(ctx, a, c, given[0])
 			}
-			p, err := c.Ping(ctx, given[0])
+			p, err := c.Call(ctx, connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: given[0]})
 			if err != nil {
 				return pingFailure(given[0], err)
 			}
@@ -106,7 +105,7 @@ func pingFailure(name string, err error) error {
 }
 
 func verifyConnection(ctx context.Context, a *app, c *client.Client, name string) error {
-	v, err := c.VerifyConnection(ctx, name)
+	v, err := c.Call(ctx, connectionapi.VerifyConnection, wire.Name{Name: name})
 	if err != nil {
 		return pingFailure(name, err)
 	}

@@ -12,6 +12,8 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 func newConsumers(a *app) *cobra.Command {
@@ -31,7 +33,7 @@ the source, if it reports them; they can be 30 seconds old.`,
   signalbox consumers -o json | jq '.channels[] | select(.state != "up")'`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			all, err := c.Consumers(ctx)
+			all, err := c.Call(ctx, channelapi.ListConsumers, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list consumers: %w", err)
 			}
@@ -46,7 +48,7 @@ the source, if it reports them; they can be 30 seconds old.`,
 	return cmd
 }
 
-func consumersTable(o *screen.Screen, channels []client.ChannelSummary, perNode bool) {
+func consumersTable(o *screen.Screen, channels []channelapi.ChannelSummary, perNode bool) {
 	if len(channels) == 0 {
 		o.Line("No enabled channel consumes messages.")
 		return
@@ -68,7 +70,7 @@ func consumersTable(o *screen.Screen, channels []client.ChannelSummary, perNode 
 	o.Table(head, rows)
 }
 
-func consumerRow(s client.ChannelStatus) []screen.Cell {
+func consumerRow(s channelapi.ChannelStatus) []screen.Cell {
 	backlog, oldest := "-", "-"
 	if s.Buffered || s.Transport == "modbus" || s.Transport == "opcua" {
 		backlog = "unknown"
@@ -82,12 +84,12 @@ func consumerRow(s client.ChannelStatus) []screen.Cell {
 	return screen.Row(s.Channel, s.Transport, screen.State(consumerState(s)), s.InFlight, s.Waiting, backlog, oldest, s.LastMessage, s.Reason)
 }
 
-func consumerState(s client.ChannelStatus) string {
+func consumerState(s channelapi.ChannelStatus) string {
 	return screen.Pick(consumer.IsThrottled(s), "throttled", s.State)
 }
 
-func idleText(s client.ChannelStatus) string {
-	if s.State == client.ChannelStandby { // Since is when a node went on standby, not when consumption stopped
+func idleText(s channelapi.ChannelStatus) string {
+	if s.State == channelapi.ChannelStandby { // Since is when a node went on standby, not when consumption stopped
 		return fmt.Sprintf("%s is on standby on all responding nodes: %s", s.Channel, s.Reason)
 	}
 	return fmt.Sprintf("%s has been %s since %s: %s", s.Channel, consumerState(s), screen.LocalTime(s.Since), s.Reason)

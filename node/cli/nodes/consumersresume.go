@@ -34,8 +34,8 @@ below the saved one and rises again, as after a truncation or a restore.
 			if from != "start" && from != "saved" {
 				return command.Usagef("--from must be start or saved")
 			}
-			decision := wire.NameAndBody[channelapi.PositionDecision]{Name: given[0], Body: channelapi.PositionDecision{ID: given[1], From: from}}
-			if _, err := client.Call(ctx, c, channelapi.ResumeConsumer, decision); err != nil {
+			decision := wire.WithNameAndBody(given[0], channelapi.PositionDecision{ID: given[1], From: from})
+			if _, err := c.Call(ctx, channelapi.ResumeConsumer, decision); err != nil {
 				return err
 			}
 			return a.Show(map[string]string{"resumed": given[0], "from": from}, func(o *screen.Screen) {

@@ -11,13 +11,14 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/timeseriesapi"
 )
 
 // timeFlags say of which time figures are wanted.
 type timeFlags struct {
 	last, from, to string
 	csv, raw       bool
-	q              client.FiguresQuery
+	q              timeseriesapi.FiguresQuery
 }
 
 func (f *timeFlags) add(cmd *cobra.Command) {
@@ -44,7 +45,7 @@ func (f *timeFlags) wanted() bool {
 }
 
 // query reads the flags.
-func (f *timeFlags) query(now time.Time) (q client.FiguresQuery, err error) {
+func (f *timeFlags) query(now time.Time) (q timeseriesapi.FiguresQuery, err error) {
 	q = f.q
 	if f.last != "" && f.from+f.to != "" {
 		return q, command.Usagef("--last cannot be used with --from or --to")
@@ -79,10 +80,10 @@ type timed struct {
 	Errors   int64     `json:"errors"` // of a service with those that were refused, as ever
 	From     time.Time `json:"from"`
 	To       time.Time `json:"to"`
-	client.RangeFigures
+	timeseriesapi.RangeFigures
 }
 
-func timedOf(r client.FiguresRange) []timed {
+func timedOf(r timeseriesapi.FiguresRange) []timed {
 	out := []timed{}
 	for _, f := range r.Items {
 		row := timed{Errors: f.Failed, From: r.From, To: r.To, RangeFigures: f}
@@ -134,7 +135,7 @@ func (a *app) showTime(ctx context.Context, c *client.Client, f *timeFlags, chan
 	return a.Show(timedOf(r), func(o *screen.Screen) { timeTable(o, r) })
 }
 
-func timeTable(o *screen.Screen, r client.FiguresRange) {
+func timeTable(o *screen.Screen, r timeseriesapi.FiguresRange) {
 	head := []string{strings.ToUpper(r.Scope), "CALLS", "RATE", "REJECTED", "FAILED", "MEAN", "P50", "P95", "P99", "MAX"}
 	compared := r.All.Before != nil
 	if compared {
@@ -175,7 +176,7 @@ func newSlow(a *app) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			var found []client.FiguresRange
+			var found []timeseriesapi.FiguresRange
 			rows := []timed{}
 			for _, q.Scope = range []string{"service", "outgoing"} {
 				r, err := c.Figures(ctx, q)

@@ -9,6 +9,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/flowapi"
 )
 
 func newFlow(a *app) *cobra.Command {
@@ -23,7 +25,7 @@ observed traffic, as with a name that a service computes at run time.`,
   signalbox flow -o json | jq '.edges[] | select(.failed > 0)'`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			flow, err := c.Flow(ctx)
+			flow, err := c.Call(ctx, flowapi.GetFlow, wire.None{})
 			if err != nil {
 				return fmt.Errorf("get the flow map: %w", err)
 			}
@@ -35,7 +37,7 @@ observed traffic, as with a name that a service computes at run time.`,
 	}
 }
 
-func flowTable(o *screen.Screen, flow client.Flow) {
+func flowTable(o *screen.Screen, flow flowapi.Flow) {
 	if len(flow.Edges) == 0 {
 		o.Line("No channel, job or service calls anything yet.")
 		return

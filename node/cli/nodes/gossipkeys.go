@@ -10,6 +10,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/keyapi"
 )
 
 func newGossipKeys(a *app) *cobra.Command {
@@ -21,7 +23,7 @@ nodes have the same single key.`,
 		Example: `  signalbox gossip-keys
   signalbox gossip-keys rotate`,
 	}, newGossipKeysRotate(a)), a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-		nodes, err := c.GossipKeys(ctx)
+		nodes, err := c.List(ctx, keyapi.ListGossipKeys, wire.None{})
 		if err != nil {
 			return fmt.Errorf("list gossip keys: %w", err)
 		}
@@ -45,7 +47,7 @@ Run the command again to complete it.`,
   signalbox gossip-keys rotate -o json | jq .complete`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			r, err := c.RotateGossipKeys(ctx)
+			r, err := c.Call(ctx, keyapi.RotateGossipKeys, wire.None{})
 			if err != nil {
 				return err
 			}
@@ -65,7 +67,7 @@ Run the command again to complete it.`,
 	}
 }
 
-func keyTable(o *screen.Screen, nodes []client.KeyedNode) {
+func keyTable(o *screen.Screen, nodes []keyapi.KeyedNode) {
 	var rows [][]screen.Cell
 	for _, n := range nodes {
 		rows = append(rows, screen.Row(n.Name, strings.Join(n.Keys, ", "), screen.Styled(screen.Yellow, n.Error)))

@@ -15,6 +15,10 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -25,7 +29,7 @@ type haproxy struct {
 	User          string // USER or USER:GROUP; empty: HAProxy does not drop privileges
 	ServerName    string // expected in the nodes' certificates; empty: taken from Certificates
 	Proxy         bool   // send the PROXY protocol
-	Certificates  []client.NodeCertificate
+	Certificates  []nodeapi.NodeCertificate
 	Warn          func(format string, args ...any) // nil: no warnings
 	Servers       []haproxyServer
 }
@@ -57,11 +61,11 @@ func newHAProxy(a *app) *cobra.Command {
   signalbox lb haproxy-config --bind :443 --crt /etc/haproxy/site.pem | haproxy -c -f /dev/stdin`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			nodes, err := c.Nodes(ctx)
+			nodes, err := c.List(ctx, statusapi.ListNodes, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list nodes: %w", err)
 			}
-			certificates, err := c.Certificates(ctx)
+			certificates, err := c.Call(ctx, nodeapi.ListCertificates, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list certificates: %w", err)
 			}
@@ -71,7 +75,7 @@ func newHAProxy(a *app) *cobra.Command {
 			}
 			cfg.Certificates = certificates.Nodes
 			if !cmd.Flags().Changed("proxy-protocol") {
-				cfg.Proxy = slices.ContainsFunc(nodes, func(n client.Node) bool { return n.ProxyProtocol != "" })
+				cfg.Proxy = slices.ContainsFunc(nodes, func(n nodeapi.Node) bool { return n.ProxyProtocol != "" })
 			}
 			text, err := cfg.write(speaking(nodes, certificates.Nodes, only))
 			if err != nil {
@@ -91,7 +95,7 @@ func newHAProxy(a *app) *cobra.Command {
 
 // httpsOnly says whether the balancer definition has the nodes refuse plain HTTP.
 func httpsOnly(ctx context.Context, c *client.Client) (bool, error) {
-	all, err := c.AllDefinitions(ctx, "balancer", client.Query{})
+	all, err := c.AllDefinitions(ctx, definitionapi.ListDefinitionsInput{Kind: "balancer"})
 	if err != nil {
 		return false, fmt.Errorf("read the balancer definition: %w", err)
 	}
@@ -106,17 +110,17 @@ func httpsOnly(ctx context.Context, c *client.Client) (bool, error) {
 
 // speaking returns the nodes with https in the traffic address of those that refuse plain
 // HTTP: with certificates in files of their own, or with any when only is set.
-func speaking(nodes []client.Node, certificates []client.NodeCertificate, only bool) []client.Node {
+func speaking(nodes []nodeapi.Node, certificates []nodeapi.NodeCertificate, only bool) []nodeapi.Node {
 	nodes = slices.Clone(nodes)
 	for i, n := range nodes {
-		at := slices.IndexFunc(certificates, func(c client.NodeCertificate) bool { return c.Node == n.Name && c.Error == "" })
+		at := slices.IndexFunc(certificates, func(c nodeapi.NodeCertificate) bool { return c.Node == n.Name && c.Error == "" })
 		_, address, known := strings.Cut(n.Traffic, "://")
 		if at < 0 || !known {
 			continue
 		}
 		shown := certificates[at].Serves
 		nodes[i].Traffic = "http://" + address
-		if slices.ContainsFunc(shown, func(c client.Certificate) bool { return only || !strings.HasPrefix(c.Source, "certificate/") }) {
+		if slices.ContainsFunc(shown, func(c nodeapi.Certificate) bool { return only || !strings.HasPrefix(c.Source, "certificate/") }) {
 			nodes[i].Traffic = "https://" + address
 		}
 	}
@@ -124,7 +128,7 @@ func speaking(nodes []client.Node, certificates []client.NodeCertificate, only b
 }
 
 // write returns the configuration for nodes.
-func (h haproxy) write(nodes []client.Node) (string, error) {
+func (h haproxy) write(nodes []nodeapi.Node) (string, error) {
 	for flag, value := range map[string]string{"bind": h.Bind, "crt": h.Crt, "ca": h.CA, "user": h.User} {
 		if strings.ContainsFunc(value, func(r rune) bool { return r < ' ' || r == 0x7f }) {
 			return "", command.Usagef("--%s contains a control character", flag)

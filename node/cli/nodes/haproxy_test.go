@@ -15,14 +15,14 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/lb"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 // HAProxy takes what is written for it, whatever nodes and files are called.
 func TestHAProxyTakesIt(t *testing.T) {
 	t.Parallel()
 	program := testservers.Program(t, "haproxy", "haproxy")
-	nodes := []client.Node{{Name: "box-1", Traffic: "http://10.0.0.1:11223"}, {Name: "Büro #2 'x'", Traffic: "https://[fd00::2]:443"}}
+	nodes := []nodeapi.Node{{Name: "box-1", Traffic: "http://10.0.0.1:11223"}, {Name: "Büro #2 'x'", Traffic: "https://[fd00::2]:443"}}
 	text, err := haproxy{Bind: "127.0.0.1:8080", CA: "@system-ca", Ping: lb.PingPath}.write(nodes)
 	if err != nil {
 		t.Fatal(err)
@@ -36,11 +36,11 @@ func TestHAProxyTakesIt(t *testing.T) {
 
 func TestHAProxyRejectsBadAddresses(t *testing.T) {
 	t.Parallel()
-	nodes := []client.Node{{Name: "box-1", Traffic: "http://10.0.0.1:11223"}}
+	nodes := []nodeapi.Node{{Name: "box-1", Traffic: "http://10.0.0.1:11223"}}
 	if _, err := (haproxy{Bind: ":80\n  stats enable"}).write(nodes); err == nil {
 		t.Error("an address with a line end is taken")
 	}
-	if _, err := (haproxy{}).write([]client.Node{{Name: "lost"}}); err == nil || !strings.Contains(err.Error(), "lost") {
+	if _, err := (haproxy{}).write([]nodeapi.Node{{Name: "lost"}}); err == nil || !strings.Contains(err.Error(), "lost") {
 		t.Errorf("a node without an address: %v", err)
 	}
 }
@@ -48,15 +48,15 @@ func TestHAProxyRejectsBadAddresses(t *testing.T) {
 // Nodes are asked by HTTPS that refuse plain HTTP, and no others.
 func TestHAProxySpeaksAsNodes(t *testing.T) {
 	t.Parallel()
-	served := func(node string, sources ...string) client.NodeCertificate {
-		out := client.NodeCertificate{Node: node}
+	served := func(node string, sources ...string) nodeapi.NodeCertificate {
+		out := nodeapi.NodeCertificate{Node: node}
 		for _, source := range sources {
-			out.Serves = append(out.Serves, client.Certificate{Source: source})
+			out.Serves = append(out.Serves, nodeapi.Certificate{Source: source})
 			out.Traffic = &out.Serves[0]
 		}
 		return out
 	}
-	certificates := []client.NodeCertificate{
+	certificates := []nodeapi.NodeCertificate{
 		served("plain"), served("defined", "certificate/a"), served("files", "certificate/a", "/etc/ssl/a.pem"),
 		{Node: "silent", Error: "no answer"},
 	}
@@ -64,9 +64,9 @@ func TestHAProxySpeaksAsNodes(t *testing.T) {
 		false: "http://plain http://defined https://files https://silent",
 		true:  "http://plain https://defined https://files https://silent",
 	} {
-		var nodes []client.Node
+		var nodes []nodeapi.Node
 		for _, name := range []string{"plain", "defined", "files", "silent"} {
-			nodes = append(nodes, client.Node{Name: name, Traffic: "https://" + name})
+			nodes = append(nodes, nodeapi.Node{Name: name, Traffic: "https://" + name})
 		}
 		var got []string
 		for _, n := range speaking(nodes, certificates, only) {
@@ -82,7 +82,7 @@ func TestHAProxySpeaksAsNodes(t *testing.T) {
 func TestHAProxySpreads(t *testing.T) {
 	t.Parallel()
 	program := testservers.Program(t, "haproxy", "haproxy")
-	node := func(name string, takes int) client.Node {
+	node := func(name string, takes int) nodeapi.Node {
 		srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == lb.PingPath {
 				w.WriteHeader(takes)
@@ -91,10 +91,10 @@ func TestHAProxySpreads(t *testing.T) {
 			_, _ = io.WriteString(w, name+" "+r.Header.Get("X-Forwarded-For"))
 		}))
 		t.Cleanup(srv.Close)
-		return client.Node{Name: name, Traffic: srv.URL}
+		return nodeapi.Node{Name: name, Traffic: srv.URL}
 	}
 	at := testkit.Address(t)
-	text, err := haproxy{Bind: at, CA: "@system-ca", Ping: lb.PingPath}.write([]client.Node{node("a", 200), node("b", 200), node("drained", 503)})
+	text, err := haproxy{Bind: at, CA: "@system-ca", Ping: lb.PingPath}.write([]nodeapi.Node{node("a", 200), node("b", 200), node("drained", 503)})
 	path := filepath.Join(t.TempDir(), "haproxy.cfg")
 	if err != nil || os.WriteFile(path, []byte(text), 0o600) != nil {
 		t.Fatal(err)

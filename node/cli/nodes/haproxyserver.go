@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 // haproxyServer is one node as an HAProxy backend server.
@@ -27,7 +27,7 @@ var (
 	commonName = regexp.MustCompile(`(?:^|,)CN=([\w .:-]+)(?:,|$)`)
 )
 
-func (h haproxy) server(n client.Node) (haproxyServer, error) {
+func (h haproxy) server(n nodeapi.Node) (haproxyServer, error) {
 	at, err := url.Parse(n.Traffic)
 	if err != nil || at.Host == "" {
 		return haproxyServer{}, fmt.Errorf("generate server entry for node %s: its traffic address is unknown because the node has not been seen yet", screen.Clean(n.Name))
@@ -49,8 +49,8 @@ func (h haproxy) server(n client.Node) (haproxyServer, error) {
 
 // certificateOf returns the default certificate of a node's traffic port. For a node that did not
 // respond it returns one from a definition, because all nodes serve those.
-func certificateOf(all []client.NodeCertificate, node string) client.Certificate {
-	var shared client.Certificate
+func certificateOf(all []nodeapi.NodeCertificate, node string) nodeapi.Certificate {
+	var shared nodeapi.Certificate
 	for _, c := range all {
 		switch {
 		case c.Traffic == nil:

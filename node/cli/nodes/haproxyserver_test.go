@@ -17,25 +17,25 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/lb"
 	"signalbox.internal/lb/front"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 func TestHAProxyOptions(t *testing.T) {
 	t.Parallel()
-	of := func(node string, c client.Certificate) haproxy {
-		return haproxy{Certificates: []client.NodeCertificate{{Node: node, Traffic: &c}}}
+	of := func(node string, c nodeapi.Certificate) haproxy {
+		return haproxy{Certificates: []nodeapi.NodeCertificate{{Node: node, Traffic: &c}}}
 	}
 	for want, h := range map[string]haproxy{
-		"verifyhost 'a.example' sni str(a.example) check-sni a.example": of("a", client.Certificate{Hosts: []string{"shop.example", "a.example"}}),
-		"sni str(signalbox.shop.example)":                               of("a", client.Certificate{Hosts: []string{"*.shop.example"}}),
-		"verifyhost 'node a' alpn":                                      of("a", client.Certificate{Subject: "CN=node a,O=Shop", Hosts: []string{"10.0.0.1"}}),
-		"sni str(shop.example)":                                         of("b", client.Certificate{Source: "certificate/shop", Hosts: []string{"shop.example"}}),
-		"verifyhost 'a.example' alpn":                                   of("b", client.Certificate{Source: "/etc/b.pem", Hosts: []string{"b.example"}}),
+		"verifyhost 'a.example' sni str(a.example) check-sni a.example": of("a", nodeapi.Certificate{Hosts: []string{"shop.example", "a.example"}}),
+		"sni str(signalbox.shop.example)":                               of("a", nodeapi.Certificate{Hosts: []string{"*.shop.example"}}),
+		"verifyhost 'node a' alpn":                                      of("a", nodeapi.Certificate{Subject: "CN=node a,O=Shop", Hosts: []string{"10.0.0.1"}}),
+		"sni str(shop.example)":                                         of("b", nodeapi.Certificate{Source: "certificate/shop", Hosts: []string{"shop.example"}}),
+		"verifyhost 'a.example' alpn":                                   of("b", nodeapi.Certificate{Source: "/etc/b.pem", Hosts: []string{"b.example"}}),
 		"sni str(given.example)":                                        {ServerName: "given.example"},
 		"    user 'haproxy'\n    group 'haproxy'\n":                     {User: "haproxy"},
 		"    user 'nobody'\n    group 'nogroup'\n":                      {User: "nobody:nogroup"},
 	} {
-		if text, err := h.write([]client.Node{{Name: "a", Traffic: "https://a.example:443"}}); err != nil || !strings.Contains(text, want) {
+		if text, err := h.write([]nodeapi.Node{{Name: "a", Traffic: "https://a.example:443"}}); err != nil || !strings.Contains(text, want) {
 			t.Errorf("the configuration lacks %q: %v\n%s", want, err, text)
 		}
 	}
@@ -45,7 +45,7 @@ func TestHAProxyOptions(t *testing.T) {
 }
 
 // proxiedNode serves HTTPS for host and requires the PROXY protocol.
-func proxiedNode(t *testing.T, ca *testkit.Issued, host string) client.Node {
+func proxiedNode(t *testing.T, ca *testkit.Issued, host string) nodeapi.Node {
 	t.Helper()
 	issued := testkit.Issue(t, ca, testkit.Wanted{Subject: host, Hosts: []string{host}})
 	srv := &front.Server{
@@ -59,7 +59,7 @@ func proxiedNode(t *testing.T, ca *testkit.Issued, host string) client.Node {
 	}
 	go func() { _ = srv.Serve(ln) }()
 	t.Cleanup(func() { _ = srv.Close() })
-	return client.Node{Name: host, Traffic: "https://" + ln.Addr().String()}
+	return nodeapi.Node{Name: host, Traffic: "https://" + ln.Addr().String()}
 }
 
 // HAProxy reaches a node that requires TLS and the PROXY protocol, and rejects one whose
@@ -70,7 +70,7 @@ func TestHAProxyVerifiesNodes(t *testing.T) {
 	program, dir := testservers.Program(t, "haproxy", "haproxy"), t.TempDir()
 	ca := testkit.Issue(t, nil, testkit.Wanted{Subject: "test CA", CA: true})
 	h := haproxy{Bind: testkit.Address(t), CA: filepath.Join(dir, "ca.pem"), Ping: lb.PingPath, Proxy: true, ServerName: "shop.example"}
-	text, err := h.write([]client.Node{proxiedNode(t, ca, "shop.example"), proxiedNode(t, ca, "other.example")})
+	text, err := h.write([]nodeapi.Node{proxiedNode(t, ca, "shop.example"), proxiedNode(t, ca, "other.example")})
 	path := filepath.Join(dir, "haproxy.cfg")
 	if err != nil || os.WriteFile(h.CA, []byte(ca.Cert), 0o600) != nil || os.WriteFile(path, []byte(text), 0o600) != nil {
 		t.Fatal("write the configuration:", err)

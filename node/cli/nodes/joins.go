@@ -10,6 +10,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,7 +28,7 @@ after 15 minutes.`,
   signalbox joins approve node-7 --code K7QX-3MDT
   signalbox joins refuse node-8`,
 	}, newJoinsApprove(a), newJoinsRefuse(a)), a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-		all, err := c.JoinRequests(ctx)
+		all, err := c.List(ctx, joinapi.ListJoinRequests, wire.None{})
 		if err != nil {
 			return fmt.Errorf("list join requests: %w", err)
 		}
@@ -73,7 +75,7 @@ confirm that the joining host shows the same one. Without a terminal, --code or
 			if code == "" {
 				code = r.Code // the box that was shown, not one that came in its place since
 			}
-			return a.decide(ctx, c, r, client.DecideJoin{Approve: true, Code: code})
+			return a.decide(ctx, c, r, joinapi.DecideJoin{Approve: true, Code: code})
 		}),
 	}
 	cmd.Flags().StringVar(&code, "code", "", "code displayed on the joining host")
@@ -94,13 +96,13 @@ can submit a new request.`,
 			if err != nil {
 				return err
 			}
-			return a.decide(ctx, c, r, client.DecideJoin{Code: r.Code})
+			return a.decide(ctx, c, r, joinapi.DecideJoin{Code: r.Code})
 		}),
 	}
 }
 
-func (a *app) decide(ctx context.Context, c *client.Client, r client.WaitingBox, d client.DecideJoin) error {
-	if err := c.DecideJoin(ctx, r.ID, d); err != nil {
+func (a *app) decide(ctx context.Context, c *client.Client, r joinapi.WaitingBox, d joinapi.DecideJoin) error {
+	if err := c.Do(ctx, joinapi.DecideJoinOp, joinapi.DecideJoinInput{ID: r.ID, Body: d}); err != nil {
 		return fmt.Errorf("%s %s: %w", screen.Pick(d.Approve, "approve", "refuse"), r.Name, err)
 	}
 	r.State = odb.JoinRefused
@@ -111,12 +113,12 @@ func (a *app) decide(ctx context.Context, c *client.Client, r client.WaitingBox,
 }
 
 // findJoin finds a box that waits by its id, or by a name that only one of them has.
-func findJoin(ctx context.Context, c *client.Client, name string) (client.WaitingBox, error) {
-	all, err := c.JoinRequests(ctx)
+func findJoin(ctx context.Context, c *client.Client, name string) (joinapi.WaitingBox, error) {
+	all, err := c.List(ctx, joinapi.ListJoinRequests, wire.None{})
 	if err != nil {
-		return client.WaitingBox{}, fmt.Errorf("list join requests: %w", err)
+		return joinapi.WaitingBox{}, fmt.Errorf("list join requests: %w", err)
 	}
-	var found []client.WaitingBox
+	var found []joinapi.WaitingBox
 	var names []string
 	for _, r := range all {
 		switch {
@@ -133,12 +135,12 @@ func findJoin(ctx context.Context, c *client.Client, name string) (client.Waitin
 	case len(found) == 1:
 		return found[0], nil
 	case len(found) > 1:
-		return client.WaitingBox{}, command.Failf(command.ExitConflict, "%s are waiting with the name %s", screen.Plural(len(found), "host"), name).
+		return joinapi.WaitingBox{}, command.Failf(command.ExitConflict, "%s are waiting with the name %s", screen.Plural(len(found), "host"), name).
 			Trying("use the request ID shown by signalbox joins")
 	case len(names) == 0:
-		return client.WaitingBox{}, command.Failf(command.ExitNotFound, "no pending join requests").Trying("run signalbox join --discover on the joining host")
+		return joinapi.WaitingBox{}, command.Failf(command.ExitNotFound, "no pending join requests").Trying("run signalbox join --discover on the joining host")
 	}
-	return client.WaitingBox{}, command.Failf(command.ExitNotFound, "no pending join request is named %s; pending requests: %s", name, strings.Join(names, ", "))
+	return joinapi.WaitingBox{}, command.Failf(command.ExitNotFound, "no pending join request is named %s; pending requests: %s", name, strings.Join(names, ", "))
 }
 
 func (a *app) completeJoin(cmd *cobra.Command, given []string, _ string) ([]string, cobra.ShellCompDirective) {
@@ -146,7 +148,7 @@ func (a *app) completeJoin(cmd *cobra.Command, given []string, _ string) ([]stri
 		return nil, command.NoFiles
 	}
 	return a.Ask(cmd, func(ctx context.Context, c *client.Client) ([]string, error) {
-		all, err := c.JoinRequests(ctx)
+		all, err := c.List(ctx, joinapi.ListJoinRequests, wire.None{})
 		var out []string
 		for _, r := range all {
 			if r.State == odb.JoinWaiting {

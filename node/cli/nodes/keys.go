@@ -11,6 +11,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/keyapi"
 )
 
 // mostShown is how many definitions are named of those whose credentials have to change.
@@ -29,7 +31,7 @@ directory could have read them.`,
   signalbox keys replace
   signalbox keys -o json | jq -r .ca_cert > ca.crt`,
 	}, newKeysReplace(a)), a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-		now, err := c.KeyReplacement(ctx)
+		now, err := c.Call(ctx, keyapi.GetKeyReplacement, wire.None{})
 		if err != nil {
 			return err
 		}
@@ -38,7 +40,7 @@ directory could have read them.`,
 }
 
 func newKeysReplace(a *app) *cobra.Command {
-	var in client.ReplaceKeys
+	var in keyapi.ReplaceKeys
 	var yes bool
 	cmd := &cobra.Command{
 		Use: "replace", Short: "Replace the CA and all shared keys",
@@ -93,7 +95,7 @@ func (a *app) noteDatabase(ctx context.Context) {
 	l := &line{a: a}
 	defer l.hangUp()
 	_ = l.call(func(c *client.Client) error { // what fails now fails again, and is told then
-		now, err := c.KeyReplacement(ctx)
+		now, err := c.Call(ctx, keyapi.GetKeyReplacement, wire.None{})
 		if err == nil && now.ODB != "" && now.Over() {
 			a.Warn("anyone who knows the password of database %s can add a node to the cluster; change the password first, or replace the keys again after changing it", screen.Clean(now.ODB))
 		}
@@ -102,12 +104,12 @@ func (a *app) noteDatabase(ctx context.Context) {
 }
 
 // replaceKeys begins a replacement, or finds the one that is under way, and follows it.
-func (a *app) replaceKeys(ctx context.Context, in client.ReplaceKeys) error {
+func (a *app) replaceKeys(ctx context.Context, in keyapi.ReplaceKeys) error {
 	l := &line{a: a}
 	defer l.hangUp()
-	var now client.KeyReplacement
+	var now keyapi.KeyReplacement
 	err := l.call(func(c *client.Client) (err error) {
-		now, err = c.ReplaceKeys(ctx, in)
+		now, err = c.Call(ctx, keyapi.ReplaceKeysOp, wire.WithBody(in))
 		return err
 	})
 	if err != nil {
@@ -120,7 +122,7 @@ func (a *app) replaceKeys(ctx context.Context, in client.ReplaceKeys) error {
 }
 
 // followReplacement tells how far a replacement is until it is over.
-func (a *app) followReplacement(ctx context.Context, l *line, now client.KeyReplacement) (client.KeyReplacement, error) {
+func (a *app) followReplacement(ctx context.Context, l *line, now keyapi.KeyReplacement) (keyapi.KeyReplacement, error) {
 	heard, told := time.Now(), ""
 	tick := time.NewTicker(lookEvery)
 	defer tick.Stop()
@@ -139,7 +141,7 @@ func (a *app) followReplacement(ctx context.Context, l *line, now client.KeyRepl
 		case <-tick.C:
 		}
 		err := l.call(func(c *client.Client) error {
-			next, err := c.KeyReplacement(ctx)
+			next, err := c.Call(ctx, keyapi.GetKeyReplacement, wire.None{})
 			if err == nil {
 				now, heard = next, time.Now()
 			}
@@ -152,17 +154,17 @@ func (a *app) followReplacement(ctx context.Context, l *line, now client.KeyRepl
 }
 
 // describeStep says what is being done, and what it waits for.
-func describeStep(now client.KeyReplacement) string {
+func describeStep(now keyapi.KeyReplacement) string {
 	if now.Over() {
 		return "The old keys are no longer valid."
 	}
 	var text strings.Builder
 	text.WriteString(map[string]string{
-		client.ReplaceTrust:   "Distributing the new CA and keys to all nodes",
-		client.ReplaceGossip:  "Switching to the new gossip key",
-		client.ReplaceSecrets: "Re-encrypting all secrets with the new key",
-		client.ReplaceShow:    "Switching all nodes to certificates from the new CA",
-		client.ReplaceDrop:    "Removing the old CA",
+		keyapi.ReplaceTrust:   "Distributing the new CA and keys to all nodes",
+		keyapi.ReplaceGossip:  "Switching to the new gossip key",
+		keyapi.ReplaceSecrets: "Re-encrypting all secrets with the new key",
+		keyapi.ReplaceShow:    "Switching all nodes to certificates from the new CA",
+		keyapi.ReplaceDrop:    "Removing the old CA",
 	}[now.Step])
 	for _, w := range now.Waiting {
 		fmt.Fprintf(&text, "\n  waiting for %s: %s\n  start it, or continue without it: signalbox keys replace --without %s", screen.Clean(w.Name), screen.CleanLine(w.Error), screen.Quote(screen.Clean(w.Name)))
@@ -170,9 +172,9 @@ func describeStep(now client.KeyReplacement) string {
 	return text.String()
 }
 
-func replacementTable(o *screen.Screen, now client.KeyReplacement) {
+func replacementTable(o *screen.Screen, now keyapi.KeyReplacement) {
 	switch {
-	case now.State == client.ReplacementNone:
+	case now.State == keyapi.ReplacementNone:
 		o.Line("This cluster's keys have never been replaced.")
 	case !now.Over():
 		o.Line("%s.", describeStep(now))

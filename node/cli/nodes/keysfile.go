@@ -8,13 +8,13 @@ import (
 	"path/filepath"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/keyapi"
 )
 
 // learnAuthority adds the new authority to the file that --ca or SIGNALBOX_CA names, and at
 // the end takes the old one out of it, so that this command and the next ones find the
 // cluster again. Whoever told it is vouched for by what the file trusted before.
-func (a *app) learnAuthority(now client.KeyReplacement) {
+func (a *app) learnAuthority(now keyapi.KeyReplacement) {
 	path := cmp.Or(a.Flags.CA, a.Getenv("SIGNALBOX_CA"))
 	if path == "" || now.CACert == "" {
 		return
@@ -40,7 +40,7 @@ func (a *app) learnAuthority(now client.KeyReplacement) {
 
 // withAuthority returns a file of certificates with the new authority in it, and without the
 // old one when that is trusted no more. A file without the old one is another cluster's.
-func withAuthority(text []byte, now client.KeyReplacement) []byte {
+func withAuthority(text []byte, now keyapi.KeyReplacement) []byte {
 	var out []byte
 	hadOld, hasNew := false, false
 	for block, rest := pem.Decode(text); block != nil; block, rest = pem.Decode(rest) {

@@ -12,8 +12,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/logapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -65,7 +69,7 @@ definition.`,
 // logs shows pages of the log.
 type logs struct {
 	*app
-	query  client.LogQuery
+	query  logapi.Input
 	follow bool
 }
 
@@ -76,7 +80,7 @@ func (l *logs) show(ctx context.Context, c *client.Client) error {
 	}
 	first := true
 	for {
-		page, err := c.Logs(ctx, q)
+		page, err := c.Call(ctx, logapi.Logs, q)
 		if l.follow && ctx.Err() != nil {
 			return nil // Ctrl-C is how one ends it
 		}
@@ -103,7 +107,7 @@ func (l *logs) show(ctx context.Context, c *client.Client) error {
 
 // isAway reports whether the node that was asked has stopped, or is another one since.
 func isAway(err error) bool {
-	p, refused := errors.AsType[*client.Problem](err)
+	p, refused := errors.AsType[*api.Problem](err)
 	return errors.Is(err, client.ErrUnreachable) || refused && (p.Status == http.StatusUnauthorized || p.Status >= http.StatusInternalServerError)
 }
 
@@ -117,7 +121,7 @@ func (l *logs) again(ctx context.Context, old *client.Client, cause error) (*cli
 	for ctx.Err() == nil {
 		backoff.Sleep(ctx, time.Second)
 		if c, err := l.Connect(); err == nil {
-			if _, err = c.Me(ctx); err == nil {
+			if _, err = c.Call(ctx, signinapi.GetMe, wire.None{}); err == nil {
 				old.Close()
 				return c, nil
 			}
@@ -132,7 +136,7 @@ func (l *logs) again(ctx context.Context, old *client.Client, cause error) (*cli
 }
 
 // write writes lines: for people, or one JSON object a line.
-func (l *logs) write(lines []client.LogLine) error {
+func (l *logs) write(lines []logapi.LogLine) error {
 	for _, line := range lines {
 		switch l.Flags.Output {
 		case command.OutputJSON:
@@ -142,7 +146,7 @@ func (l *logs) write(lines []client.LogLine) error {
 			}
 			l.Out.Line("%s", text)
 		case command.OutputYAML:
-			if err := l.Show([]client.LogLine{line}, nil); err != nil {
+			if err := l.Show([]logapi.LogLine{line}, nil); err != nil {
 				return err
 			}
 		default:
@@ -153,7 +157,7 @@ func (l *logs) write(lines []client.LogLine) error {
 }
 
 // readable is a line as people read it. Nothing in it moves the cursor.
-func readable(o *screen.Screen, l client.LogLine) string {
+func readable(o *screen.Screen, l logapi.LogLine) string {
 	style := map[string]screen.Style{"debug": screen.Dim, "warn": screen.Yellow, "error": screen.Red}[l.Level]
 	parts := []string{
 		o.Paint(screen.Dim, l.At.Local().Format("2006-01-02 15:04:05.000")), screen.Clean(l.Node),
@@ -162,7 +166,7 @@ func readable(o *screen.Screen, l client.LogLine) string {
 	if l.CID != "" {
 		parts = append(parts, "cid="+screen.Clean(l.CID))
 	}
-	if fields := client.LogFields(l.Fields); fields != "" {
+	if fields := logapi.LogFields(l.Fields); fields != "" {
 		parts = append(parts, screen.Clean(fields))
 	}
 	return strings.Join(parts, " ")

@@ -11,6 +11,11 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func newNodes(a *app) *cobra.Command {
@@ -42,7 +47,7 @@ all nodes are in sync.`,
   signalbox nodes -o json | jq -r '.[] | select(.state != "up") | .name'`,
 	}, newRotation(a, drainUse()), newRotation(a, maintenanceUse()), newRotation(a, onlineUse()), newWeight(a), newSettings(a), newNodesRemove(a)),
 		a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			nodes, err := c.Nodes(ctx)
+			nodes, err := c.List(ctx, statusapi.ListNodes, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list nodes: %w", err)
 			}
@@ -50,7 +55,7 @@ all nodes are in sync.`,
 		}))
 }
 
-func nodeTable(o *screen.Screen, nodes []client.Node) {
+func nodeTable(o *screen.Screen, nodes []nodeapi.Node) {
 	var rows [][]screen.Cell
 	for _, n := range nodes {
 		rows = append(rows, screen.Row(
@@ -62,7 +67,7 @@ func nodeTable(o *screen.Screen, nodes []client.Node) {
 }
 
 // nodeState shows a node that has never started as joining instead of unknown.
-func nodeState(n client.Node) screen.Cell {
+func nodeState(n nodeapi.Node) screen.Cell {
 	if n.Joining {
 		return screen.State("joining")
 	}
@@ -70,7 +75,7 @@ func nodeState(n client.Node) screen.Cell {
 }
 
 // rolesText leaves out what every node does.
-func rolesText(n client.Node) string {
+func rolesText(n nodeapi.Node) string {
 	var roles []string
 	for _, role := range n.Roles {
 		switch {
@@ -93,7 +98,7 @@ func (a *app) nodeNames(most int) command.Completer {
 			return nil, command.NoFiles
 		}
 		return a.Ask(cmd, func(ctx context.Context, c *client.Client) ([]string, error) {
-			nodes, err := c.Nodes(ctx)
+			nodes, err := c.List(ctx, statusapi.ListNodes, wire.None{})
 			var out []string
 			for _, n := range nodes {
 				out = append(out, n.Name+"\t"+n.State+", "+n.Rotation)
@@ -143,13 +148,13 @@ A node cannot remove itself, so send the command to another node with --url or
 					return err
 				}
 			}
-			if err := c.RemoveNode(ctx, n.ID); err != nil {
+			if err := c.Do(ctx, nodeapi.RemoveNode, wire.Name{Name: n.ID}); err != nil {
 				return err
 			}
 			if stolen {
 				a.Note("node %s removed", screen.Clean(n.Name))
 				a.noteDatabase(ctx)
-				return a.replaceKeys(ctx, client.ReplaceKeys{KeepTokens: keepTokens})
+				return a.replaceKeys(ctx, keyapi.ReplaceKeys{KeepTokens: keepTokens})
 			}
 			return a.Show(map[string]string{"removed": n.Name, "id": n.ID}, func(o *screen.Screen) { o.Line("node %s removed", screen.Clean(n.Name)) })
 		}),
@@ -161,28 +166,28 @@ A node cannot remove itself, so send the command to another node with --url or
 }
 
 // findNode finds a node by name or id.
-func findNode(ctx context.Context, c *client.Client, name string) (client.Node, error) {
-	nodes, err := c.Nodes(ctx)
+func findNode(ctx context.Context, c *client.Client, name string) (nodeapi.Node, error) {
+	nodes, err := c.List(ctx, statusapi.ListNodes, wire.None{})
 	if err != nil {
-		return client.Node{}, fmt.Errorf("list nodes: %w", err)
+		return nodeapi.Node{}, fmt.Errorf("list nodes: %w", err)
 	}
 	for _, n := range nodes {
 		if n.Name == name || n.ID == name {
 			return n, nil
 		}
 	}
-	return client.Node{}, command.Failf(command.ExitNotFound, "node %s not found", name).Trying("signalbox nodes")
+	return nodeapi.Node{}, command.Failf(command.ExitNotFound, "node %s not found", name).Trying("signalbox nodes")
 }
 
 // noteReadings lists the backlogs of readings that the removal of a node would lose.
 func (a *app) noteReadings(ctx context.Context, c *client.Client, node string) {
-	all, err := c.Consumers(ctx)
+	all, err := c.Call(ctx, channelapi.ListConsumers, wire.None{})
 	if err != nil {
 		return // the cluster still reports the loss
 	}
 	for _, channel := range all.Channels {
 		buffered := channel.Buffered || channel.Transport == "modbus" || channel.Transport == "opcua"
-		if buffered && !slices.ContainsFunc(channel.Nodes, func(s client.ChannelStatus) bool { return s.Node == node }) {
+		if buffered && !slices.ContainsFunc(channel.Nodes, func(s channelapi.ChannelStatus) bool { return s.Node == node }) {
 			a.Note("%s does not report its backlog of readings. Removing it loses any that it has.", screen.Clean(node))
 			return
 		}

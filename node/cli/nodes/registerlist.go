@@ -12,6 +12,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/deviceapi"
 	"signalbox.internal/odb/shellword"
 )
 
@@ -42,7 +44,7 @@ zero (addresses as written), one (register 1 is address 0) or modicon (40001 is 
 			if len(list.Ignored) > 0 {
 				a.Warn("unused columns: %s", screen.Clean(strings.Join(list.Ignored, ", ")))
 			}
-			var valid []client.Register
+			var valid []deviceapi.Register
 			for _, r := range list.Rows {
 				if r.Register == nil {
 					a.Warn("row %d: %s", r.Row, screen.Clean(r.Error))
@@ -64,18 +66,18 @@ zero (addresses as written), one (register 1 is address 0) or modicon (40001 is 
 }
 
 // parseRegisterList treats repeated names as invalid rows if those are skipped, unless an option says otherwise.
-func parseRegisterList(ctx context.Context, c *client.Client, in client.RegisterImport, skipInvalid bool) (client.RegisterList, error) {
-	list, err := c.ParseRegisterList(ctx, in)
-	asks := slices.ContainsFunc(list.Options, func(o client.RegisterOption) bool { return o.Name == "duplicates" && o.Value == "" })
+func parseRegisterList(ctx context.Context, c *client.Client, in deviceapi.RegisterImport, skipInvalid bool) (deviceapi.RegisterList, error) {
+	list, err := c.Call(ctx, deviceapi.ParseRegisterList, wire.WithBody(in))
+	asks := slices.ContainsFunc(list.Options, func(o deviceapi.RegisterOption) bool { return o.Name == "duplicates" && o.Value == "" })
 	if err != nil || !asks || !skipInvalid {
 		return list, err
 	}
 	in.Options["duplicates"] = "first"
-	return c.ParseRegisterList(ctx, in)
+	return c.Call(ctx, deviceapi.ParseRegisterList, wire.WithBody(in))
 }
 
-func registerImport(name string, options []string) (client.RegisterImport, error) {
-	in := client.RegisterImport{Options: map[string]string{}}
+func registerImport(name string, options []string) (deviceapi.RegisterImport, error) {
+	in := deviceapi.RegisterImport{Options: map[string]string{}}
 	for _, option := range options {
 		key, value, ok := strings.Cut(option, "=")
 		if !ok {
@@ -94,7 +96,7 @@ func registerImport(name string, options []string) (client.RegisterImport, error
 	return in, nil
 }
 
-func missingOptions(options []client.RegisterOption) error {
+func missingOptions(options []deviceapi.RegisterOption) error {
 	var missing []string
 	for _, o := range options {
 		if o.Value == "" {
@@ -107,13 +109,13 @@ func missingOptions(options []client.RegisterOption) error {
 	return command.Usagef("the file can be read in several ways; add %s", strings.Join(missing, " and "))
 }
 
-func showRegisterSettings(o *screen.Screen, registers []client.Register) {
+func showRegisterSettings(o *screen.Screen, registers []deviceapi.Register) {
 	o.Line("modbus:")
 	o.Line("  registers:")
 	for _, r := range registers {
 		o.Line("    %q: %q", r.Name, r.Register)
 	}
-	converted := slices.DeleteFunc(slices.Clone(registers), func(r client.Register) bool { return r == client.Register{Name: r.Name, Register: r.Register} })
+	converted := slices.DeleteFunc(slices.Clone(registers), func(r deviceapi.Register) bool { return r == deviceapi.Register{Name: r.Name, Register: r.Register} })
 	if len(converted) > 0 {
 		o.Line("readings:")
 		o.Line("  values:")

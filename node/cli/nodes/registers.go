@@ -13,6 +13,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/deviceapi"
 )
 
 func newRegisters(a *app) *cobra.Command {
@@ -28,7 +30,7 @@ func newRegisters(a *app) *cobra.Command {
 }
 
 func newRegistersRead(a *app) *cobra.Command {
-	var q client.RegisterQuery
+	var q deviceapi.RegisterQuery
 	var scale, offset float64
 	var missing []string
 	cmd := &cobra.Command{
@@ -49,9 +51,9 @@ every byte order. If a register cannot be read, the exit code is 1.`,
 			return command.Usagef("--scale and --unit must not be 0; omit them to use their defaults")
 		}
 		for _, register := range given[1:] {
-			q.Registers = append(q.Registers, client.Register{Name: register, Register: register, Scale: scale, Offset: offset, Missing: strings.Join(missing, " ")})
+			q.Registers = append(q.Registers, deviceapi.Register{Name: register, Register: register, Scale: scale, Offset: offset, Missing: strings.Join(missing, " ")})
 		}
-		values, err := c.ReadRegisters(ctx, given[0], q)
+		values, err := c.Call(ctx, deviceapi.ReadRegisters, wire.WithNameAndBody(given[0], q))
 		if err == nil {
 			err = a.Show(values, func(o *screen.Screen) { showRegisters(o, values.Items) })
 		}
@@ -72,7 +74,7 @@ every byte order. If a register cannot be read, the exit code is 1.`,
 	return cmd
 }
 
-func showRegisters(o *screen.Screen, values []client.RegisterValue) {
+func showRegisters(o *screen.Screen, values []deviceapi.RegisterValue) {
 	var rows [][]screen.Cell
 	for _, v := range values {
 		var orders []string
@@ -104,7 +106,7 @@ func newSerialPorts(a *app) *cobra.Command {
 		Example: "  signalbox serial-ports edge-1",
 		Args:    command.Args(1, 1, "NODE"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			ports, err := c.SerialPorts(ctx, given[0])
+			ports, err := c.List(ctx, deviceapi.ListSerialPorts, wire.Name{Name: given[0]})
 			if err != nil {
 				return err
 			}

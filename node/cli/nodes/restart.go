@@ -10,9 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/restartapi"
 )
 
 // restartedNode is what became of a node.
@@ -104,17 +105,17 @@ type restarter struct {
 }
 
 func (r *restarter) run(ctx context.Context, names []string) error {
-	var now client.RollingRestart
+	var now restartapi.RollingRestart
 	err := r.call(func(c *client.Client) (err error) {
-		in := client.BeginRestart{Nodes: names, TimeoutSeconds: int64(r.given.timeout / time.Second), Interrupt: r.given.interrupt}
-		now, err = c.BeginRestart(ctx, in)
+		in := restartapi.BeginRestart{Nodes: names, TimeoutSeconds: int64(r.given.timeout / time.Second), Interrupt: r.given.interrupt}
+		now, err = c.Call(ctx, restartapi.BeginRestartOp, wire.WithBody(in))
 		return err
 	})
 	if err != nil {
 		return err
 	}
 	now, failed := r.follow(ctx, now)
-	if failed == nil && now.State != client.RestartDone {
+	if failed == nil && now.State != restartapi.RestartDone {
 		failed = ended(now)
 	}
 	if failed == nil && r.given.wait {
@@ -125,23 +126,23 @@ func (r *restarter) run(ctx context.Context, names []string) error {
 }
 
 // ended says why a restart did not come to its end.
-func ended(now client.RollingRestart) error {
-	if now.State == client.RestartAborted {
+func ended(now restartapi.RollingRestart) error {
+	if now.State == restartapi.RestartAborted {
 		return command.Failf(command.ExitFailed, "the restart was aborted by %s; every node is back in its previous rotation state", now.AbortedBy)
 	}
 	hint := "signalbox nodes"
 	for _, s := range now.Nodes {
-		if s.State == client.StepFailed && s.Work != nil && s.Work.Count > 0 && !now.Interrupt {
+		if s.State == restartapi.StepFailed && s.Work != nil && s.Work.Count > 0 && !now.Interrupt {
 			hint = "a longer --timeout, or --interrupt to cancel that work"
 		}
 	}
 	return command.Failf(command.ExitFailed, "restart stopped at %s", now.Error).Trying("%s", hint)
 }
 
-func results(now client.RollingRestart) []restartedNode {
+func results(now restartapi.RollingRestart) []restartedNode {
 	out := []restartedNode{}
 	for _, s := range now.Nodes {
-		x := restartedNode{Name: s.Name, OK: s.State == client.StepDone, Error: s.Error, Started: s.Started}
+		x := restartedNode{Name: s.Name, OK: s.State == restartapi.StepDone, Error: s.Error, Started: s.Started}
 		if x.OK && s.Begun != nil && s.Ended != nil {
 			x.TookMS = s.Ended.Sub(*s.Begun).Milliseconds()
 		}
@@ -160,7 +161,7 @@ func restartTable(o *screen.Screen, out []restartedNode) {
 
 // follow tells how far a restart is until it is over. A look that fails is no end:
 // the node that is asked may be the one that restarts.
-func (r *restarter) follow(ctx context.Context, now client.RollingRestart) (client.RollingRestart, error) {
+func (r *restarter) follow(ctx context.Context, now restartapi.RollingRestart) (restartapi.RollingRestart, error) {
 	id, heard := now.ID, time.Now()
 	tick := time.NewTicker(lookEvery)
 	defer tick.Stop()
@@ -170,9 +171,9 @@ func (r *restarter) follow(ctx context.Context, now client.RollingRestart) (clie
 			return now, command.Failf(command.ExitFailed, "the restart continues in the cluster").Trying("signalbox restart --status, or --abort to stop it")
 		case <-tick.C:
 		}
-		var next client.RollingRestart
+		var next restartapi.RollingRestart
 		err := r.call(func(c *client.Client) (err error) {
-			next, err = c.Restart(ctx)
+			next, err = c.Call(ctx, restartapi.GetRestart, wire.None{})
 			return err
 		})
 		switch {
@@ -190,25 +191,25 @@ func (r *restarter) follow(ctx context.Context, now client.RollingRestart) (clie
 }
 
 // tell says what is new of each node.
-func (r *restarter) tell(now client.RollingRestart) {
+func (r *restarter) tell(now restartapi.RollingRestart) {
 	if r.told == nil {
 		r.told = map[string]string{}
 	}
 	for _, s := range now.Nodes {
 		line := ""
 		switch s.State {
-		case client.StepDraining:
+		case restartapi.StepDraining:
 			line = "draining, " + drainingText(s, now.Interrupt)
-		case client.StepRestarting:
+		case restartapi.StepRestarting:
 			line = "restarting"
-		case client.StepReturning:
+		case restartapi.StepReturning:
 			line = "started, waiting until in sync and ready"
-		case client.StepDone:
+		case restartapi.StepDone:
 			line = "restarted"
 			if s.Begun != nil && s.Ended != nil {
 				line += " in " + s.Ended.Sub(*s.Begun).Round(10*time.Millisecond).String()
 			}
-		case client.StepFailed:
+		case restartapi.StepFailed:
 			line = "failed: " + s.Error
 		}
 		if line != "" && r.told[s.ID] != line {
@@ -220,9 +221,9 @@ func (r *restarter) tell(now client.RollingRestart) {
 
 // status shows the last restart.
 func (r *restarter) status(ctx context.Context) error {
-	var now client.RollingRestart
+	var now restartapi.RollingRestart
 	err := r.call(func(c *client.Client) (err error) {
-		now, err = c.Restart(ctx)
+		now, err = c.Call(ctx, restartapi.GetRestart, wire.None{})
 		return err
 	})
 	if err != nil {
@@ -231,24 +232,24 @@ func (r *restarter) status(ctx context.Context) error {
 	return r.a.Show(now, func(o *screen.Screen) { rollingTable(o, now) })
 }
 
-func rollingTable(o *screen.Screen, now client.RollingRestart) {
-	if now.State == client.RestartNone {
+func rollingTable(o *screen.Screen, now restartapi.RollingRestart) {
+	if now.State == restartapi.RestartNone {
 		o.Line("No rolling restart has been run yet.")
 		return
 	}
 	var rows [][]screen.Cell
 	for _, s := range now.Nodes {
 		reason := s.Error
-		if s.State == client.StepDraining {
+		if s.State == restartapi.StepDraining {
 			reason = drainingText(s, now.Interrupt)
 		}
 		rows = append(rows, screen.Row(
-			s.Name, screen.Styled(screen.StyleIf(s.State == client.StepFailed, screen.Red), s.State), s.Since, s.InFlight, s.Rotation, s.Started, reason,
+			s.Name, screen.Styled(screen.StyleIf(s.State == restartapi.StepFailed, screen.Red), s.State), s.Since, s.InFlight, s.Rotation, s.Started, reason,
 		))
 	}
 	o.Table([]string{"NODE", "STEP", "SINCE", "IN FLIGHT", "ROTATION", "STARTED", "REASON"}, rows)
 	o.Line("")
-	line := "The restart started at " + screen.LocalTime(now.Begun) + " by " + now.By + screen.Pick(now.State == api.RestartFailed, " has ", " is ") + now.State
+	line := "The restart started at " + screen.LocalTime(now.Begun) + " by " + now.By + screen.Pick(now.State == restartapi.RestartFailed, " has ", " is ") + now.State
 	if now.AbortedBy != "" {
 		line += " by " + now.AbortedBy
 	}
@@ -263,9 +264,9 @@ func rollingTable(o *screen.Screen, now client.RollingRestart) {
 
 // abort ends the restart that is under way and returns when it has ended.
 func (r *restarter) abort(ctx context.Context) error {
-	var now client.RollingRestart
+	var now restartapi.RollingRestart
 	err := r.call(func(c *client.Client) (err error) {
-		now, err = c.AbortRestart(ctx)
+		now, err = c.Call(ctx, restartapi.AbortRestart, wire.None{})
 		return err
 	})
 	if err != nil {

@@ -9,6 +9,9 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -73,14 +76,17 @@ func newRotation(a *app, u rotationUse) *cobra.Command {
 			if timeout < time.Second {
 				return command.Usagef("invalid --timeout %s: must be at least 1s", timeout)
 			}
-			n, err := c.SetRotation(ctx, given[0], u.to)
+			n, err := c.Call(ctx, nodeapi.SetRotationOp, wire.WithNameAndBody(given[0], nodeapi.SetRotation{Rotation: u.to}))
 			if err != nil {
 				return err
 			}
 			if wait {
 				ctx, cancel := context.WithTimeout(ctx, timeout)
 				defer cancel()
-				if n, err = a.awaitRotation(ctx, c.Nodes, n, u.to); err != nil {
+				nodes := func(ctx context.Context) ([]nodeapi.Node, error) {
+					return c.List(ctx, statusapi.ListNodes, wire.None{})
+				}
+				if n, err = a.awaitRotation(ctx, nodes, n, u.to); err != nil {
 					return err
 				}
 			}
@@ -99,9 +105,9 @@ func newRotation(a *app, u rotationUse) *cobra.Command {
 
 // awaitRotation waits until a node does what it is given to do: online, it takes
 // requests; otherwise it has no running work. It reports each change of that work.
-func (a *app) awaitRotation(ctx context.Context, nodes lister, n client.Node, to odb.Rotation) (client.Node, error) {
+func (a *app) awaitRotation(ctx context.Context, nodes lister, n nodeapi.Node, to odb.Rotation) (nodeapi.Node, error) {
 	told := ""
-	last, err := await(ctx, nodes, n.ID, func(now client.Node) bool {
+	last, err := await(ctx, nodes, n.ID, func(now nodeapi.Node) bool {
 		if now.Started.IsZero() { // it does not answer: its figures are old
 			return to != odb.Online && now.State == "down"
 		}
@@ -131,15 +137,15 @@ func (a *app) awaitRotation(ctx context.Context, nodes lister, n client.Node, to
 }
 
 // lister lists the nodes.
-type lister func(context.Context) ([]client.Node, error)
+type lister func(context.Context) ([]nodeapi.Node, error)
 
 // await looks at a node again and again until done says yes, and returns how it is.
 // A look that fails is no end: the node that is asked may be the one that restarts.
 // When ctx ends it returns the last look and why there is no better one.
-func await(ctx context.Context, nodes lister, id string, done func(client.Node) bool) (client.Node, error) {
+func await(ctx context.Context, nodes lister, id string, done func(nodeapi.Node) bool) (nodeapi.Node, error) {
 	tick := time.NewTicker(lookEvery)
 	defer tick.Stop()
-	var last client.Node
+	var last nodeapi.Node
 	var failed error
 	for {
 		all, err := nodes(ctx)

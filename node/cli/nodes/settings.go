@@ -9,6 +9,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/supportapi"
 )
 
 func newSettings(a *app) *cobra.Command {
@@ -24,7 +26,7 @@ are hidden.
   signalbox nodes settings node-2 -o json | jq '.[] | select(.source != "default")'`,
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.nodeNames(1),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			settings, err := c.NodeSettings(ctx, given[0])
+			settings, err := c.List(ctx, supportapi.ListNodeSettings, wire.Name{Name: given[0]})
 			if err != nil {
 				return fmt.Errorf("read the settings of node %s: %w", screen.Clean(given[0]), err)
 			}
@@ -33,7 +35,7 @@ are hidden.
 	}
 }
 
-func settingsTable(o *screen.Screen, settings []client.NodeSetting) {
+func settingsTable(o *screen.Screen, settings []supportapi.NodeSetting) {
 	var rows [][]screen.Cell
 	for _, s := range settings {
 		source := s.Source

@@ -10,6 +10,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/timeseriesapi"
 )
 
 func newStats(a *app) *cobra.Command {
@@ -39,11 +41,7 @@ available resolution, and the last line shows the period used.`,
 			if times.wanted() {
 				return a.showTime(ctx, c, &times, channels, given)
 			}
-			ask := c.Stats
-			if all {
-				ask = c.StatsOfAll
-			}
-			s, err := ask(ctx)
+			s, err := c.Call(ctx, statusapi.GetStats, statusapi.StatsInput{All: all})
 			if err != nil {
 				return fmt.Errorf("get statistics: %w", err)
 			}
@@ -70,19 +68,19 @@ available resolution, and the last line shows the period used.`,
 	return cmd
 }
 
-func figureName(f client.Figures) string { return f.Service + f.Channel } // one of them is empty
+func figureName(f timeseriesapi.Figures) string { return f.Service + f.Channel } // one of them is empty
 
-func only(figures []client.Figures, name string, channels bool) ([]client.Figures, error) {
+func only(figures []timeseriesapi.Figures, name string, channels bool) ([]timeseriesapi.Figures, error) {
 	for _, f := range figures {
 		if figureName(f) == name {
-			return []client.Figures{f}, nil
+			return []timeseriesapi.Figures{f}, nil
 		}
 	}
 	return nil, command.Failf(command.ExitNotFound, "no statistics for %s %s", screen.Pick(channels, "channel", "service"), name).
 		Trying("signalbox stats%s", screen.Pick(channels, " --channels", ""))
 }
 
-func figureTable(o *screen.Screen, figures []client.Figures, channels bool) {
+func figureTable(o *screen.Screen, figures []timeseriesapi.Figures, channels bool) {
 	var rows [][]screen.Cell
 	for _, f := range figures {
 		rows = append(rows, screen.Row(

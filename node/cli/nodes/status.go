@@ -8,9 +8,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func newStatus(a *app) *cobra.Command {
@@ -32,13 +35,13 @@ with the reason.`,
   signalbox status -o json | jq .health.state`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			s, err := c.Status(ctx)
+			s, err := c.Call(ctx, statusapi.GetStatus, wire.None{})
 			if err != nil {
 				return fmt.Errorf("get status: %w", err)
 			}
-			var problems []client.NodeProblem
+			var problems []statusapi.NodeProblem
 			if s.Problems > 0 && a.Flags.Output == command.OutputTable {
-				if problems, err = c.Problems(ctx); err != nil {
+				if problems, err = c.List(ctx, statusapi.ListProblems, wire.None{}); err != nil {
 					return fmt.Errorf("list problems: %w", err)
 				}
 			}
@@ -47,7 +50,7 @@ with the reason.`,
 	}
 }
 
-func statusTable(o *screen.Screen, s client.Status, problems []client.NodeProblem) {
+func statusTable(o *screen.Screen, s statusapi.Status, problems []statusapi.NodeProblem) {
 	o.Facts(
 		[2]string{"cluster", s.Cluster},
 		[2]string{"revision", revisionText(s)},
@@ -99,7 +102,7 @@ func statusTable(o *screen.Screen, s client.Status, problems []client.NodeProble
 }
 
 // mergeServices combines the services that a node cannot run for the same reason, as those of one package do.
-func mergeServices(problems []client.NodeProblem) (merged []client.NodeProblem) {
+func mergeServices(problems []statusapi.NodeProblem) (merged []statusapi.NodeProblem) {
 	first, more := map[[2]string]int{}, map[int]int{}
 	for _, p := range problems {
 		if p.Kind == "service" {
@@ -120,7 +123,7 @@ func mergeServices(problems []client.NodeProblem) (merged []client.NodeProblem) 
 
 // revisionText says where the revision is in force: of a node that does not answer
 // nobody knows.
-func revisionText(s client.Status) string {
+func revisionText(s statusapi.Status) string {
 	all := s.Nodes.Up + s.Nodes.Down + s.Nodes.Unknown
 	switch {
 	case !s.Level:
@@ -131,7 +134,7 @@ func revisionText(s client.Status) string {
 	return fmt.Sprintf("%d, on every node", s.Revision)
 }
 
-func requestsText(r *client.Requests) string {
+func requestsText(r *statusapi.Requests) string {
 	if r == nil {
 		return "unknown"
 	}
@@ -142,7 +145,7 @@ func requestsText(r *client.Requests) string {
 	return text
 }
 
-func progressText(f api.FileProgress) string {
+func progressText(f channelapi.FileProgress) string {
 	read := ""
 	if f.Read > 0 {
 		read = fmt.Sprintf("%d%% of ", 100*f.Read/f.Size)
@@ -151,7 +154,7 @@ func progressText(f api.FileProgress) string {
 		f.File, read, screen.FormatBytes(f.Size), screen.Plural(f.Records, "record"), f.Rejected, f.Channel, f.Node)
 }
 
-func downText(c client.Connection) string {
+func downText(c connectionapi.Connection) string {
 	text := fmt.Sprintf("%s has been down since %s", c.Name, screen.LocalTime(c.Since))
 	if len(c.DownOn) > 0 {
 		text += " on " + strings.Join(c.DownOn, ", ")
@@ -159,14 +162,14 @@ func downText(c client.Connection) string {
 	return text + screen.Pick(c.Error == "", "", ": "+c.Error)
 }
 
-func changeText(c *client.LastChange) string {
+func changeText(c *statusapi.LastChange) string {
 	if c == nil {
 		return "unknown"
 	}
 	return fmt.Sprintf("%s, by %s%s", screen.LocalTime(c.At), c.By, screen.Pick(c.Reason == "", "", ": "+c.Reason))
 }
 
-func backupText(s client.Status) string {
+func backupText(s statusapi.Status) string {
 	b := s.LastBackup
 	if b == nil {
 		return screen.Pick(s.ODB.State == "up" || s.ODB.State == "read-only", "never", "unknown because the database is "+s.ODB.State)
@@ -175,7 +178,7 @@ func backupText(s client.Status) string {
 }
 
 // leaderText names the node that schedules.
-func leaderText(s client.Status) string {
+func leaderText(s statusapi.Status) string {
 	if s.Leader == "" {
 		return "none: jobs are waiting"
 	}
@@ -186,7 +189,7 @@ func leaderText(s client.Status) string {
 	return text
 }
 
-func partText(p client.Part) string {
+func partText(p statusapi.Part) string {
 	s := fmt.Sprintf("%s, %s since %s", p.Kind, p.State, screen.LocalTime(p.Since))
 	if p.Where != "" {
 		s += " (" + p.Where + ")"

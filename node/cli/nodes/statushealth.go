@@ -3,13 +3,12 @@ package nodes
 import (
 	"strings"
 
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 // healthTable prints the state and the findings.
-func healthTable(o *screen.Screen, h *client.ClusterHealth) {
+func healthTable(o *screen.Screen, h *healthapi.ClusterHealth) {
 	if h == nil {
 		return
 	}
@@ -23,7 +22,7 @@ func healthTable(o *screen.Screen, h *client.ClusterHealth) {
 	o.Columns([][]screen.Cell{{screen.Styled(screen.Dim, "health  "), screen.Styled(healthStyle(h.State), text)}})
 	var rows [][]screen.Cell
 	for _, f := range h.Findings {
-		if f.Condition != api.ConditionInactive { // the table of problems has those, by node
+		if f.Condition != healthapi.ConditionInactive { // the table of problems has those, by node
 			rows = append(rows, screen.Row(screen.Styled(healthStyle(f.Severity), f.Severity), f.Rule, screen.LocalTime(f.Since), findingText(f)))
 		}
 	}
@@ -37,7 +36,7 @@ func healthTable(o *screen.Screen, h *client.ClusterHealth) {
 	}
 }
 
-func findingText(f client.Finding) string {
+func findingText(f healthapi.Finding) string {
 	text := f.Message
 	if f.Detail != "" {
 		text = strings.TrimSuffix(text, ".") + ": " + f.Detail
@@ -54,9 +53,9 @@ func findingText(f client.Finding) string {
 
 func healthStyle(state string) screen.Style {
 	switch state {
-	case client.HealthOK:
+	case healthapi.HealthOK:
 		return screen.Green
-	case client.HealthCritical:
+	case healthapi.HealthCritical:
 		return screen.Red
 	}
 	return screen.Yellow

@@ -13,6 +13,9 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/supportapi"
 	"signalbox.internal/odb/hostfs"
 )
 
@@ -40,16 +43,16 @@ role and is recorded in the audit log.`,
   signalbox support --without configuration,logs --to problem.zip`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			parts, err := c.SupportParts(ctx)
+			parts, err := c.List(ctx, supportapi.ListSupportParts, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list parts: %w", err)
 			}
 			for _, name := range without {
-				if !slices.ContainsFunc(parts, func(p client.SupportPart) bool { return p.Name == name }) {
+				if !slices.ContainsFunc(parts, func(p supportapi.SupportPart) bool { return p.Name == name }) {
 					return command.Usagef("unknown part %q in --without", name).Trying("signalbox support --list")
 				}
 			}
-			parts = slices.DeleteFunc(parts, func(p client.SupportPart) bool { return slices.Contains(without, p.Name) })
+			parts = slices.DeleteFunc(parts, func(p supportapi.SupportPart) bool { return slices.Contains(without, p.Name) })
 			if list {
 				return a.Show(parts, func(o *screen.Screen) { supportTable(o, parts) })
 			}
@@ -57,7 +60,7 @@ role and is recorded in the audit log.`,
 				supportTable(a.Err, parts)
 			}
 			slices.Sort(without)
-			text, err := c.Support(ctx, slices.Compact(without)...)
+			text, err := c.Fetch(ctx, supportapi.Support, supportapi.BundleInput{Without: slices.Compact(without)})
 			if err != nil {
 				return fmt.Errorf("create support bundle: %w", err)
 			}
@@ -74,7 +77,7 @@ role and is recorded in the audit log.`,
 	return cmd
 }
 
-func supportTable(o *screen.Screen, parts []client.SupportPart) {
+func supportTable(o *screen.Screen, parts []supportapi.SupportPart) {
 	var rows [][]screen.Cell
 	for _, p := range parts {
 		rows = append(rows, screen.Row(p.Name, p.Files, p.Help))
@@ -129,7 +132,7 @@ Requires the admin role and is recorded in the audit log.`,
 				return command.Usagef("invalid --seconds %d: must be between 1 and 60", seconds)
 			}
 			if len(given) == 0 {
-				nodes, err := c.Nodes(ctx)
+				nodes, err := c.List(ctx, statusapi.ListNodes, wire.None{})
 				if err != nil {
 					return fmt.Errorf("list nodes: %w", err)
 				}

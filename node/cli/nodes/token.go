@@ -10,6 +10,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
 	"signalbox.internal/odb"
 )
 
@@ -31,12 +33,12 @@ This command is also available as join-token.`,
 
 // createdToken is what token create tells scripts.
 type createdToken struct {
-	client.NewJoinToken
+	joinapi.NewJoinToken
 	Command string `json:"command"` // to be typed on the new box
 }
 
 func newTokenCreate(a *app) *cobra.Command {
-	var in client.CreateJoinToken
+	var in joinapi.CreateJoinToken
 	var ttl time.Duration
 	cmd := &cobra.Command{
 		Use: "create", Short: "Create a join token",
@@ -60,7 +62,7 @@ is currently up. A cluster that uses SQLite accepts only nodes on the same host.
 				return command.Usagef("invalid --uses %d: must be at least 1", in.Uses)
 			}
 			in.TTLSeconds = int64(ttl / time.Second)
-			p, err := c.CreateJoinToken(ctx, in)
+			p, err := c.Call(ctx, joinapi.CreateJoinTokenOp, wire.WithBody(in))
 			if err != nil {
 				return err
 			}
@@ -97,7 +99,7 @@ from the list a week after they expire.`,
   signalbox token list -o json | jq -r '.[] | select(.left > 0) | .id'`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			tokens, err := c.JoinTokens(ctx)
+			tokens, err := c.List(ctx, joinapi.ListJoinTokens, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list join tokens: %w", err)
 			}
@@ -141,7 +143,7 @@ is the ID shown by "signalbox token list", not the token itself.`,
 				return nil, command.NoFiles
 			}
 			return a.Ask(cmd, func(ctx context.Context, c *client.Client) ([]string, error) {
-				tokens, err := c.JoinTokens(ctx)
+				tokens, err := c.List(ctx, joinapi.ListJoinTokens, wire.None{})
 				var out []string
 				for _, t := range tokens {
 					out = append(out, t.ID+"\t"+t.Note)
@@ -150,7 +152,7 @@ is the ID shown by "signalbox token list", not the token itself.`,
 			}), command.NoFiles
 		},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			if err := c.DeleteJoinToken(ctx, given[0]); err != nil {
+			if err := c.Do(ctx, joinapi.DeleteJoinToken, wire.ID{ID: given[0]}); err != nil {
 				return err
 			}
 			return a.Show(map[string]string{"revoked": given[0]}, func(o *screen.Screen) { o.Line("join token %s revoked", screen.Clean(given[0])) })

@@ -10,6 +10,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 func newTopology(a *app) *cobra.Command {
@@ -31,7 +33,7 @@ nodes.`,
   signalbox topology -o json | jq -r '.links[] | select(.loss > 0.05) | "\(.from) \(.to)"'`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			t, err := c.Topology(ctx)
+			t, err := c.Call(ctx, nodeapi.GetTopology, wire.None{})
 			if err != nil {
 				return fmt.Errorf("get topology: %w", err)
 			}
@@ -40,7 +42,7 @@ nodes.`,
 	}
 }
 
-func topologyTables(o *screen.Screen, t client.Topology) {
+func topologyTables(o *screen.Screen, t nodeapi.Topology) {
 	var nodes, links [][]screen.Cell
 	for _, n := range t.Nodes {
 		nodes = append(nodes, screen.Row(n.Name, nodeState(n), screen.State(n.Rotation), n.Gossip, n.Control, n.Why))

@@ -9,6 +9,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,7 +28,7 @@ is available.`,
 			if err != nil || weight < 0 || weight > odb.MaxWeight {
 				return command.Usagef("invalid weight %q: must be between 0 and %d (default %d)", given[1], odb.MaxWeight, odb.UsualWeight)
 			}
-			n, err := c.SetWeight(ctx, given[0], weight)
+			n, err := c.Call(ctx, nodeapi.SetWeightOp, wire.WithNameAndBody(given[0], nodeapi.SetWeight{Weight: new(weight)}))
 			if err != nil {
 				return err
 			}

@@ -1,9 +1,10 @@
 package nodes
 
 import (
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/restartapi"
 )
 
 // describeWork names a node's running work. Without a report, only the requests are known.
@@ -18,7 +19,7 @@ func describeWork(work *base.RunningWork, requests int64) string {
 }
 
 // workCount is a node's cell in a table.
-func workCount(n client.Node) any {
+func workCount(n nodeapi.Node) any {
 	if n.Work == nil {
 		return "unknown"
 	}
@@ -26,12 +27,12 @@ func workCount(n client.Node) any {
 }
 
 // isIdle reports whether a node has finished all the work that it reports.
-func isIdle(n client.Node) bool {
+func isIdle(n nodeapi.Node) bool {
 	return !n.Ready && n.InFlight == 0 && (n.Work == nil || n.Work.Count == 0)
 }
 
 // drainingText describes what a restart is waiting for.
-func drainingText(s client.RestartStep, interrupt bool) string {
+func drainingText(s restartapi.RestartStep, interrupt bool) string {
 	if interrupt && s.Work != nil && s.Work.Count > 0 {
 		return "interrupting " + screen.Clean(s.Work.Describe())
 	}

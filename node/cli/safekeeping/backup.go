@@ -21,6 +21,7 @@ import (
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 )
 
@@ -60,16 +61,16 @@ To back up on a schedule, create a definition of the kind backup; see
 
 // madeBackup is what backup tells scripts.
 type madeBackup struct {
-	File     string              `json:"file"`
-	Bytes    int64               `json:"bytes"`
-	SHA256   string              `json:"sha256"` // of the file
-	Cluster  string              `json:"cluster"`
-	MadeAt   time.Time           `json:"made_at"`
-	Revision int64               `json:"revision"`
-	Verified bool                `json:"verified"`
-	Parts    []client.BackupPart `json:"parts"`
+	File     string                 `json:"file"`
+	Bytes    int64                  `json:"bytes"`
+	SHA256   string                 `json:"sha256"` // of the file
+	Cluster  string                 `json:"cluster"`
+	MadeAt   time.Time              `json:"made_at"`
+	Revision int64                  `json:"revision"`
+	Verified bool                   `json:"verified"`
+	Parts    []backupapi.BackupPart `json:"parts"`
 
-	Missing []client.MissingPackage `json:"missing,omitempty"` // code that its services need and that is not in it
+	Missing []backupapi.MissingPackage `json:"missing,omitempty"` // code that its services need and that is not in it
 
 	OmittedDatabases string `json:"omitted_databases,omitempty"`
 }
@@ -209,12 +210,12 @@ func (j *backupJob) fill(ctx context.Context, w io.Writer) error {
 
 // take has the node make the backup or, when none runs on the folder, makes it of
 // the folder.
-func (j *backupJob) take(ctx context.Context, w io.Writer) (client.Backup, error) {
+func (j *backupJob) take(ctx context.Context, w io.Writer) (backupapi.Backup, error) {
 	dir, offline := j.a.stoppedNode(ctx)
 	if !offline {
 		c, err := j.a.Connect()
 		if err != nil {
-			return client.Backup{}, err
+			return backupapi.Backup{}, err
 		}
 		defer c.Close()
 		return c.Backup(ctx, j.passphrase, w)
@@ -261,6 +262,6 @@ func (j *backupJob) check(ctx context.Context, r io.Reader) error {
 	if got := recovery.ShownBackup(sum); got.Revision != j.made.Revision || !slices.Equal(got.Parts, j.made.Parts) {
 		return errors.New("the written file does not match the backup that the node created")
 	}
-	j.made.Verified, j.made.Missing, j.lost = true, client.NewMissing(lost), lost
+	j.made.Verified, j.made.Missing, j.lost = true, backupapi.NewMissing(lost), lost
 	return nil
 }

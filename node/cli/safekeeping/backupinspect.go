@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/ops/recovery"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,7 +26,7 @@ type inspected struct {
 	SHA256 string `json:"sha256"` // of the file
 	backup.Summary
 
-	Missing []client.MissingPackage `json:"missing,omitempty"` // code that its services need and that is not in it
+	Missing []backupapi.MissingPackage `json:"missing,omitempty"` // code that its services need and that is not in it
 }
 
 func newBackupInspect(a *app) *cobra.Command {
@@ -66,7 +66,7 @@ backup lacks the SQLite databases of a node.`,
 		if err != nil {
 			return fileFault(fmt.Errorf("read backup %s: %w", given[0], err))
 		}
-		result := inspected{given[0], read.N, hex.EncodeToString(sum.Sum(nil)), found, client.NewMissing(lost)}
+		result := inspected{given[0], read.N, hex.EncodeToString(sum.Sum(nil)), found, backupapi.NewMissing(lost)}
 		if err := a.Show(result, func(o *screen.Screen) { inspectTable(o, result) }); err != nil {
 			return err
 		}

@@ -11,13 +11,15 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/backupapi"
 )
 
 // listedSchedule is one item of the output of backup list.
 type listedSchedule struct {
-	client.BackupSchedule
-	Files     []client.BackupFile `json:"files"`
-	ListError string              `json:"list_error,omitempty"`
+	backupapi.BackupSchedule
+	Files     []backupapi.BackupFile `json:"files"`
+	ListError string                 `json:"list_error,omitempty"`
 }
 
 func (a *app) completeSchedule(cmd *cobra.Command, given []string, prefix string) ([]string, cobra.ShellCompDirective) {
@@ -25,14 +27,14 @@ func (a *app) completeSchedule(cmd *cobra.Command, given []string, prefix string
 }
 
 // findSchedule returns the current state of a schedule.
-func findSchedule(ctx context.Context, c *client.Client, name string) (client.BackupSchedule, error) {
-	all, err := c.BackupSchedules(ctx)
+func findSchedule(ctx context.Context, c *client.Client, name string) (backupapi.BackupSchedule, error) {
+	all, err := c.List(ctx, backupapi.ListBackupSchedules, wire.None{})
 	if err != nil {
-		return client.BackupSchedule{}, fmt.Errorf("list backup schedules: %w", err)
+		return backupapi.BackupSchedule{}, fmt.Errorf("list backup schedules: %w", err)
 	}
-	i := slices.IndexFunc(all, func(s client.BackupSchedule) bool { return s.Name == name })
+	i := slices.IndexFunc(all, func(s backupapi.BackupSchedule) bool { return s.Name == name })
 	if i < 0 {
-		return client.BackupSchedule{}, command.Failf(command.ExitNotFound, "backup schedule %q not found", name).Trying("signalbox backup list")
+		return backupapi.BackupSchedule{}, command.Failf(command.ExitNotFound, "backup schedule %q not found", name).Trying("signalbox backup list")
 	}
 	return all[i], nil
 }
@@ -57,8 +59,8 @@ its fields.`,
 			}
 			listed, failures := []listedSchedule{}, error(nil)
 			for _, s := range schedules {
-				files, err := c.BackupFiles(ctx, s.Name)
-				item := listedSchedule{BackupSchedule: s, Files: append([]client.BackupFile{}, files...)}
+				files, err := c.List(ctx, backupapi.ListBackupFiles, wire.Name{Name: s.Name})
+				item := listedSchedule{BackupSchedule: s, Files: append([]backupapi.BackupFile{}, files...)}
 				if err != nil {
 					item.ListError = err.Error()
 					failures = errors.Join(failures, command.Failf(command.ExitFailed, "list the files of %s: %s", s.Name, item.ListError))
@@ -70,12 +72,12 @@ its fields.`,
 	}
 }
 
-func selectSchedules(ctx context.Context, c *client.Client, names []string) ([]client.BackupSchedule, error) {
+func selectSchedules(ctx context.Context, c *client.Client, names []string) ([]backupapi.BackupSchedule, error) {
 	if len(names) == 0 {
-		return c.BackupSchedules(ctx)
+		return c.List(ctx, backupapi.ListBackupSchedules, wire.None{})
 	}
 	s, err := findSchedule(ctx, c, names[0])
-	return []client.BackupSchedule{s}, err
+	return []backupapi.BackupSchedule{s}, err
 }
 
 func showSchedules(o *screen.Screen, all []listedSchedule) {
@@ -98,7 +100,7 @@ func showSchedules(o *screen.Screen, all []listedSchedule) {
 	}
 }
 
-func scheduleFacts(s client.BackupSchedule) [][2]string {
+func scheduleFacts(s backupapi.BackupSchedule) [][2]string {
 	next, last, test := screen.LocalTime(s.Next), "never", "never"
 	switch {
 	case s.Running != nil:
@@ -129,7 +131,7 @@ func scheduleFacts(s client.BackupSchedule) [][2]string {
 }
 
 // scheduleProblems returns the errors among a schedule's latest results.
-func scheduleProblems(s client.BackupSchedule) (all []string) {
+func scheduleProblems(s backupapi.BackupSchedule) (all []string) {
 	if s.Error != "" {
 		all = append(all, s.Error)
 	}

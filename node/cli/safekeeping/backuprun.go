@@ -18,6 +18,8 @@ import (
 	"signalbox.internal/node/cli/internal/listing"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/backup"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/backupapi"
 )
 
 const runPoll = 250 * time.Millisecond
@@ -38,7 +40,7 @@ command is interrupted.`,
 			if err != nil {
 				return err
 			}
-			s, err := c.RunBackup(ctx, before.Name)
+			s, err := c.Call(ctx, backupapi.RunBackup, wire.Name{Name: before.Name})
 			if err == nil {
 				s, err = a.awaitRun(ctx, c, s)
 			}
@@ -56,7 +58,7 @@ command is interrupted.`,
 }
 
 // awaitRun polls a schedule until its current run has ended.
-func (a *app) awaitRun(ctx context.Context, c *client.Client, s client.BackupSchedule) (client.BackupSchedule, error) {
+func (a *app) awaitRun(ctx context.Context, c *client.Client, s backupapi.BackupSchedule) (backupapi.BackupSchedule, error) {
 	tick := time.NewTicker(runPoll)
 	defer tick.Stop()
 	for run, phase := s.Running, ""; s.Running != nil && s.Running.Started.Equal(run.Started); {
@@ -77,7 +79,7 @@ func (a *app) awaitRun(ctx context.Context, c *client.Client, s client.BackupSch
 	return s, nil
 }
 
-func (a *app) showRun(s client.BackupSchedule) error {
+func (a *app) showRun(s backupapi.BackupSchedule) error {
 	err := a.Show(s, func(o *screen.Screen) {
 		o.Line("Stored %s on %s: revision %d, %s, verified.", screen.Clean(s.Last.File), screen.Clean(s.Connection), s.Last.Revision, screen.FormatBytes(s.Last.Bytes))
 		if s.Test != nil && s.Test.File == s.Last.File && s.Test.Error == "" {
@@ -102,16 +104,16 @@ Requires the admin role.`,
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.completeSchedule,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if listed.Given() {
-				all, err := c.BackupSchedules(ctx)
+				all, err := c.List(ctx, backupapi.ListBackupSchedules, wire.None{})
 				if err != nil {
 					return err
 				}
-				paused := slices.ContainsFunc(all, func(s client.BackupSchedule) bool { return s.Name == given[0] && s.Paused })
+				paused := slices.ContainsFunc(all, func(s backupapi.BackupSchedule) bool { return s.Name == given[0] && s.Paused })
 				if err := listed.Require(paused); err != nil {
 					return err
 				}
 			}
-			s, err := c.ResumeBackup(ctx, given[0])
+			s, err := c.Call(ctx, backupapi.ResumeBackup, wire.Name{Name: given[0]})
 			if err != nil {
 				return err
 			}
@@ -170,16 +172,16 @@ verified one. The file stays encrypted. Requires the admin role.`,
 }
 
 // chooseFile returns the named file of a schedule or, without a name, the newest verified one.
-func chooseFile(ctx context.Context, c *client.Client, schedule string, names []string) (client.BackupFile, error) {
-	files, err := c.BackupFiles(ctx, schedule)
+func chooseFile(ctx context.Context, c *client.Client, schedule string, names []string) (backupapi.BackupFile, error) {
+	files, err := c.List(ctx, backupapi.ListBackupFiles, wire.Name{Name: schedule})
 	if err != nil {
-		return client.BackupFile{}, err
+		return backupapi.BackupFile{}, err
 	}
 	for _, f := range files {
 		if slices.Contains(names, f.Name) || len(names) == 0 && !f.Unverified {
 			return f, nil
 		}
 	}
-	return client.BackupFile{}, command.Failf(command.ExitNotFound, "backup schedule %s has no %s", schedule, screen.Pick(len(names) == 0, "verified file", "such file")).
+	return backupapi.BackupFile{}, command.Failf(command.ExitNotFound, "backup schedule %s has no %s", schedule, screen.Pick(len(names) == 0, "verified file", "such file")).
 		Trying("signalbox backup list")
 }

@@ -14,6 +14,8 @@ import (
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/storage/placement"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 )
 
@@ -92,7 +94,7 @@ With --odb, you can check any database, even before a node uses it.`,
 			return a.checkDSN(ctx, *dsn)
 		}
 		return a.onODB(func(c *client.Client) error {
-			report, err := c.CheckODB(ctx)
+			report, err := c.Call(ctx, placementapi.CheckODB, wire.None{})
 			if err != nil {
 				return fmt.Errorf("check ODB: %w", err)
 			}
@@ -233,13 +235,13 @@ it, or make it writable again with "signalbox odb reopen".`,
 
 func (a *app) copyODB(ctx context.Context, dsn string, target odb.DSN) error {
 	last := time.Now()
-	progress := func(s client.CopyStep) {
+	progress := func(s placementapi.CopyStep) {
 		if s.Phase != "copy" || time.Since(last) > time.Second {
 			a.Note("%s%s", s.Phase, screen.Pick(s.Rows > 0, fmt.Sprintf(" %d rows", s.Rows), ""))
 			last = time.Now()
 		}
 	}
-	var done client.CopiedODB
+	var done placementapi.CopiedODB
 	err := a.onODB(func(c *client.Client) (err error) {
 		done, err = c.CopyODB(ctx, dsn, progress)
 		return err

@@ -8,9 +8,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func newODBAccept(a *app) *cobra.Command {
@@ -41,7 +44,7 @@ creates a new first administrator.`,
   signalbox odb accept --dir /var/lib/signalbox --yes`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			s, err := c.Status(ctx)
+			s, err := c.Call(ctx, statusapi.GetStatus, wire.None{})
 			if err != nil {
 				return fmt.Errorf("accept database: %w", err)
 			}
@@ -55,7 +58,7 @@ creates a new first administrator.`,
 					return err
 				}
 			}
-			out, err := c.AcceptODB(ctx)
+			out, err := c.Call(ctx, placementapi.AcceptODB, wire.None{})
 			if err != nil {
 				return fmt.Errorf("accept database: %w", err)
 			}
@@ -77,12 +80,12 @@ creates a new first administrator.`,
 }
 
 // noteODBFindings prints the findings about the ODB and reports whether there are any.
-func noteODBFindings(a *app, health *api.ClusterHealth) (found bool) {
+func noteODBFindings(a *app, health *healthapi.ClusterHealth) (found bool) {
 	if health == nil {
 		return false
 	}
 	for _, f := range health.Findings {
-		if f.Condition == api.ConditionODB {
+		if f.Condition == healthapi.ConditionODB {
 			a.Note("%s", screen.Clean(f.Message+" "+f.Detail))
 			found = true
 		}

@@ -11,6 +11,9 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func newODBGroup(a *app) *cobra.Command {
@@ -27,11 +30,11 @@ unreachable for 10 minutes is replaced by another node.`,
   signalbox odb group -o json | jq .spare`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			g, err := c.ODBGroup(ctx)
+			g, err := c.Call(ctx, placementapi.ShowODBGroup, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list ODB replicas: %w", err)
 			}
-			s, err := c.Status(ctx)
+			s, err := c.Call(ctx, statusapi.GetStatus, wire.None{})
 			if err != nil {
 				return fmt.Errorf("get status: %w", err)
 			}
@@ -40,7 +43,7 @@ unreachable for 10 minutes is replaced by another node.`,
 	}
 }
 
-func groupTable(o *screen.Screen, g client.ODBGroup, revision int64) {
+func groupTable(o *screen.Screen, g placementapi.ODBGroup, revision int64) {
 	o.Line("%s", o.Paint(command.ODBStyle(g), command.ODBPromise(g, revision)))
 	switch {
 	case g.AwaitingLeader:
@@ -66,20 +69,20 @@ func groupTable(o *screen.Screen, g client.ODBGroup, revision int64) {
 }
 
 // awaitsCopy reports whether the leader is outvoted and the quorum depends on a voter that is behind.
-func awaitsCopy(g client.ODBGroup) bool {
+func awaitsCopy(g placementapi.ODBGroup) bool {
 	if g.Comparison == nil {
 		return false
 	}
 	for _, d := range g.Comparison.Differences {
 		if d.Outvoted && d.Node == g.Leader {
-			return slices.ContainsFunc(g.Members, func(m client.ODBMember) bool { return m.Behind > 0 && slices.Contains(g.Needed, m.Name) })
+			return slices.ContainsFunc(g.Members, func(m placementapi.ODBMember) bool { return m.Behind > 0 && slices.Contains(g.Needed, m.Name) })
 		}
 	}
 	return false
 }
 
 // differenceText names the tables in which a member's replica differs, or returns "".
-func differenceText(g client.ODBGroup, m client.ODBMember) string {
+func differenceText(g placementapi.ODBGroup, m placementapi.ODBMember) string {
 	if g.Comparison == nil {
 		return ""
 	}
@@ -91,7 +94,7 @@ func differenceText(g client.ODBGroup, m client.ODBMember) string {
 	return ""
 }
 
-func memberState(g client.ODBGroup, m client.ODBMember) screen.Cell {
+func memberState(g placementapi.ODBGroup, m placementapi.ODBMember) screen.Cell {
 	switch {
 	case !m.Answers:
 		return screen.Styled(screen.Red, "not responding")
@@ -107,7 +110,7 @@ func memberState(g client.ODBGroup, m client.ODBMember) screen.Cell {
 	return screen.Text("in sync")
 }
 
-func heardText(m client.ODBMember) string {
+func heardText(m placementapi.ODBMember) string {
 	if m.Answers {
 		return "now"
 	}

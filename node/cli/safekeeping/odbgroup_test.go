@@ -4,16 +4,15 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/placementapi"
 )
 
 func TestRescueIsSuggestedOnlyWithoutMajority(t *testing.T) {
 	t.Parallel()
 	for want, awaitingLeader := range map[string]bool{"no leader": true, "no quorum": false} {
 		var out strings.Builder
-		group := client.ODBGroup{AwaitingLeader: awaitingLeader, Members: make([]client.ODBMember, 3)}
+		group := placementapi.ODBGroup{AwaitingLeader: awaitingLeader, Members: make([]placementapi.ODBMember, 3)}
 		groupTable(screen.New(&out, false, 0), group, 7)
 		if !strings.HasPrefix(out.String(), want) || strings.Contains(out.String(), "rescue") == awaitingLeader {
 			t.Errorf("with %s, the output is\n%s", want, &out)
@@ -34,10 +33,10 @@ func TestGroupTableExplainsWithheldCopy(t *testing.T) {
 		"the voter is not needed":   {"b", 9, nil, false},
 		"a follower is outvoted":    {"a", 9, []string{"a", "b"}, false},
 	} {
-		group := client.ODBGroup{
+		group := placementapi.ODBGroup{
 			Majority: true, Leader: "b", Needed: c.needed,
-			Members:    []client.ODBMember{{Name: "a", Answers: true, Behind: c.behind}, {Name: "b", Answers: true, Leader: true}, {Name: "c"}},
-			Comparison: &api.ODBComparison{Differences: []api.ODBDifference{{Node: c.outvoted, Outvoted: true}}},
+			Members:    []placementapi.ODBMember{{Name: "a", Answers: true, Behind: c.behind}, {Name: "b", Answers: true, Leader: true}, {Name: "c"}},
+			Comparison: &placementapi.ODBComparison{Differences: []placementapi.ODBDifference{{Node: c.outvoted, Outvoted: true}}},
 		}
 		var out strings.Builder
 		groupTable(screen.New(&out, false, 0), group, 7)

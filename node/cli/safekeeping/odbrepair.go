@@ -10,6 +10,9 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func newODBRepair(a *app) *cobra.Command {
@@ -29,7 +32,7 @@ the node serves its last good configuration.`,
   signalbox odb repair b`,
 		Args: command.Args(1, 1, "NODE"), ValidArgsFunction: a.completeOutvoted,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, args []string) error {
-			status, err := c.Status(ctx)
+			status, err := c.Call(ctx, statusapi.GetStatus, wire.None{})
 			if err != nil {
 				return fmt.Errorf("get status: %w", err)
 			}
@@ -38,7 +41,7 @@ the node serves its last good configuration.`,
 					return err
 				}
 			}
-			done, err := c.RepairODB(ctx, client.RepairODB{Node: args[0], Cluster: status.Cluster})
+			done, err := c.Call(ctx, placementapi.RepairODBOp, wire.WithBody(placementapi.RepairODB{Node: args[0], Cluster: status.Cluster}))
 			if err != nil {
 				return fmt.Errorf("repair the ODB: %w", err)
 			}
@@ -58,7 +61,7 @@ func (a *app) completeOutvoted(cmd *cobra.Command, given []string, _ string) ([]
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	return a.Ask(cmd, func(ctx context.Context, c *client.Client) (names []string, err error) {
-		g, err := c.ODBGroup(ctx)
+		g, err := c.Call(ctx, placementapi.ShowODBGroup, wire.None{})
 		if err != nil || g.Comparison == nil {
 			return nil, err
 		}

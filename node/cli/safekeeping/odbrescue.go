@@ -13,6 +13,8 @@ import (
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/storage/placement"
 	"signalbox.internal/node/internal/storage/raftgroup"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
 )
 
 func newODBRescue(a *app) *cobra.Command {
@@ -74,7 +76,7 @@ has newer changes. A copy of the replica is saved next to the original.`,
 	return cmd
 }
 
-func showPausedRuns(o *screen.Screen, done client.RescuedODB) {
+func showPausedRuns(o *screen.Screen, done placementapi.RescuedODB) {
 	for _, risk := range done.Risks {
 		if risk.Code == raftgroup.RiskWorkflows {
 			o.Line("%s", screen.Clean(risk.Detail))
@@ -83,7 +85,7 @@ func showPausedRuns(o *screen.Screen, done client.RescuedODB) {
 }
 
 // confirmRescue asks for the cluster's name. A stopped node reports none.
-func (a *app) confirmRescue(plan client.RescuedODB) error {
+func (a *app) confirmRescue(plan placementapi.RescuedODB) error {
 	if plan.Cluster == "" || !command.IsTerminal(a.Env.Stdin) {
 		return a.Confirm("continue from the replica on " + plan.Node)
 	}
@@ -97,13 +99,13 @@ func (a *app) confirmRescue(plan client.RescuedODB) error {
 
 // rescue plans or performs a rescue through a running node, or in the data directory of a stopped
 // one. cluster is the name from the plan.
-func (a *app) rescue(ctx context.Context, dry bool, cluster string) (done client.RescuedODB, err error) {
+func (a *app) rescue(ctx context.Context, dry bool, cluster string) (done placementapi.RescuedODB, err error) {
 	err = a.onODB(func(c *client.Client) (err error) {
 		if dry {
-			done, err = c.PlanRescue(ctx)
+			done, err = c.Call(ctx, placementapi.PlanRescue, wire.None{})
 			return err
 		}
-		done, err = c.RescueODB(ctx, client.RescueODB{Cluster: cluster})
+		done, err = c.Call(ctx, placementapi.RescueODBOp, wire.WithBody(placementapi.RescueODB{Cluster: cluster}))
 		return err
 	}, func(s *placement.Stopped) (err error) {
 		done, err = s.ForceRecovery(ctx, dry)
@@ -116,7 +118,7 @@ func (a *app) rescue(ctx context.Context, dry bool, cluster string) (done client
 }
 
 // rescuePlan says what is given up.
-func rescuePlan(o *screen.Screen, p client.RescuedODB) {
+func rescuePlan(o *screen.Screen, p placementapi.RescuedODB) {
 	o.Line("The database would continue from the replica on %s%s.", p.Node, screen.Pick(p.Newest.IsZero(), "", ", with changes up to "+screen.LocalTime(p.Newest)))
 	if len(p.Lost) > 0 {
 		o.Line("These nodes are not responding, and changes that only they have would be lost: %s.", strings.Join(p.Lost, ", "))

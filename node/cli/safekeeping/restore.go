@@ -8,12 +8,13 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/internal/pauseflags"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/recovery"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/hostapi"
 	"signalbox.internal/odb"
 )
 
@@ -29,7 +30,7 @@ type restored struct {
 	CA       string    `json:"ca"`      // path of the CA's certificate
 	CASHA256 string    `json:"ca_sha256"`
 
-	Missing []client.MissingPackage `json:"missing,omitempty"` // code that the backup does not have
+	Missing []backupapi.MissingPackage `json:"missing,omitempty"` // code that the backup does not have
 
 	KeyValues       bool   `json:"key_values"`                 // ctx.kv was restored
 	FloatingAddress string `json:"floating_address,omitempty"` // of the old cluster; not set on this node
@@ -101,7 +102,7 @@ func newRestore(a *app) *cobra.Command {
 		if err != nil {
 			return err
 		}
-		if err := a.StopSetupMode(cmd.Context(), client.SetupRestore); err != nil {
+		if err := a.StopSetupMode(cmd.Context(), hostapi.SetupRestore); err != nil {
 			return err
 		}
 		bar := a.startBar("Restored")
@@ -127,7 +128,7 @@ func (a *app) showRestored(done recovery.Restored, startTunnels bool) error {
 	r := restored{
 		Dir: done.Config.Dir, Node: done.Config.Name, Cluster: done.Config.Cluster, Revision: done.Backup.Revision,
 		MadeAt: done.Backup.MadeAt, Config: filepath.Join(done.Config.Dir, config.FileName), CA: done.CA, CASHA256: done.Backup.CA,
-		Missing: client.NewMissing(done.Missing), KeyValues: done.KeyValues, FloatingAddress: done.FloatingAddress, Paused: done.Paused,
+		Missing: backupapi.NewMissing(done.Missing), KeyValues: done.KeyValues, FloatingAddress: done.FloatingAddress, Paused: done.Paused,
 		PausedRuns: done.PausedRuns, HeldBacklogs: done.HeldBacklogs,
 		SignIns: done.SignIns, Databases: done.Databases, OmittedDatabases: done.Backup.OmittedDatabases,
 	}

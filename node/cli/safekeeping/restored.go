@@ -41,7 +41,7 @@ operator has decided first.`,
 			return command.Usagef("give deliver, discard or dismiss, and either CHANNEL or --all")
 		}
 		in := pauseapi.RestoreDecision{Decision: given[0], Channels: given[1:], All: *all}
-		out, err := client.Call(ctx, c, pauseapi.DecideRestored, wire.Body[pauseapi.RestoreDecision]{Body: in})
+		out, err := c.Call(ctx, pauseapi.DecideRestored, wire.WithBody(in))
 		if err != nil {
 			return err
 		}

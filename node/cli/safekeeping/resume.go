@@ -15,6 +15,9 @@ import (
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/storage/pause"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/pauseapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -44,7 +47,7 @@ schedule that has a pause of its own retains it.`,
 		if *all && len(given) > 0 {
 			return command.Usagef("--all takes no KIND/NAME")
 		}
-		before, err := c.ClusterPause(ctx)
+		before, err := c.Call(ctx, pauseapi.GetPause, wire.None{})
 		if err != nil {
 			return fmt.Errorf("read the pause: %w", err)
 		}
@@ -53,7 +56,7 @@ schedule that has a pause of its own retains it.`,
 		}
 		after := before
 		if *all || len(given) > 0 {
-			if after, err = c.ResumeCluster(ctx, client.ResumeCluster{Items: given, All: *all}); err != nil {
+			if after, err = c.Call(ctx, pauseapi.ResumeClusterOp, wire.WithBody(pauseapi.ResumeCluster{Items: given, All: *all})); err != nil {
 				return err
 			}
 		}
@@ -62,7 +65,7 @@ schedule that has a pause of its own retains it.`,
 	return cmd
 }
 
-func showPause(o *screen.Screen, before, p client.ClusterPause) {
+func showPause(o *screen.Screen, before, p pauseapi.ClusterPause) {
 	if !p.Paused {
 		o.Line("The cluster is %s paused.", screen.Pick(before.Paused, "no longer", "not"))
 		for _, item := range before.Items {
@@ -93,7 +96,7 @@ func showPause(o *screen.Screen, before, p client.ClusterPause) {
 	o.Line("End the pause:  signalbox resume --all")
 }
 
-func backlogText(s *client.Subscription) string {
+func backlogText(s *topicapi.Subscription) string {
 	if s == nil {
 		return "-"
 	}
@@ -109,7 +112,7 @@ func backlogText(s *client.Subscription) string {
 
 func (a *app) completePaused(cmd *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 	return a.Ask(cmd, func(ctx context.Context, c *client.Client) (keys []string, err error) {
-		p, err := c.ClusterPause(ctx)
+		p, err := c.Call(ctx, pauseapi.GetPause, wire.None{})
 		for _, item := range p.Items {
 			if item.Paused {
 				keys = append(keys, item.Kind+"/"+item.Name)

@@ -10,6 +10,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 )
 
@@ -35,7 +37,7 @@ unfinished workflow run, or a revision that you can roll back to.
   signalbox storage free`,
 	}
 	run := a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-		s, err := c.Storage(ctx)
+		s, err := c.Call(ctx, placementapi.ShowStorage, wire.None{})
 		if err != nil {
 			return fmt.Errorf("get storage usage: %w", err)
 		}
@@ -106,7 +108,7 @@ doubt.`,
 	f.IntVar(&set.PackageVersions, "package-versions", 0, "number of recent versions of each package to retain even if unused")
 	f.IntVar(&set.RunDays, "run-days", 0, "days to retain finished runs of jobs and workflows")
 	cmd.RunE = a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-		s, err := c.Storage(ctx)
+		s, err := c.Call(ctx, placementapi.ShowStorage, wire.None{})
 		if err != nil {
 			return fmt.Errorf("read retention: %w", err)
 		}
@@ -122,7 +124,7 @@ doubt.`,
 		if err := c.SetRetention(ctx, keep); err != nil {
 			return fmt.Errorf("set retention: %w", err)
 		}
-		if s, err = c.Storage(ctx); err != nil {
+		if s, err = c.Call(ctx, placementapi.ShowStorage, wire.None{}); err != nil {
 			return fmt.Errorf("get storage usage: %w", err)
 		}
 		return a.Show(s, func(o *screen.Screen) { storageTable(o, s, "REMOVABLE") })
@@ -142,11 +144,11 @@ SQLite file shrinks; a database server reuses the freed space.`,
   signalbox storage free`,
 		Args: command.NoArgs,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			look, head := c.FreeStorage, "REMOVED"
+			op, head := placementapi.FreeStorage, "REMOVED"
 			if dry {
-				look, head = c.Storage, "REMOVABLE"
+				op, head = placementapi.ShowStorage, "REMOVABLE"
 			}
-			s, err := look(ctx)
+			s, err := c.Call(ctx, op, wire.None{})
 			if err != nil {
 				return fmt.Errorf("free storage: %w", err)
 			}

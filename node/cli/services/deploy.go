@@ -11,9 +11,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 const deployLong = `Deploys one or more service packages atomically, as one revision. PATH is either
@@ -100,19 +105,19 @@ func (d *deployer) connected(cmd *cobra.Command, do func(context.Context) error)
 }
 
 func (d *deployer) run(ctx context.Context, found []deploy.Found) error {
-	req := client.DeployRequest{Reason: d.reason, Force: d.force}
-	var unbundled []client.BuildMessage
+	req := serviceapi.DeployRequest{Reason: d.reason, Force: d.force}
+	var unbundled []api.BuildMessage
 	for _, f := range found {
-		req.Packages = append(req.Packages, client.NewPackage(f.Name, f.Files))
+		req.Packages = append(req.Packages, api.NewPackage(f.Name, f.Files))
 		unbundled = append(unbundled, buildMessages(f.Name, f.Errors)...)
 	}
 	if d.check {
 		return d.dryRun(ctx, found, req.Packages)
 	}
 	if len(unbundled) > 0 {
-		return d.refused(found, &client.Problem{Messages: unbundled})
+		return d.refused(found, &api.Problem{Messages: unbundled})
 	}
-	res, err := d.c.Deploy(ctx, req)
+	res, err := d.c.Call(ctx, serviceapi.Deploy, wire.WithBody(req))
 	if err != nil {
 		return d.refused(found, err)
 	}
@@ -128,14 +133,14 @@ func (d *deployer) run(ctx context.Context, found []deploy.Found) error {
 }
 
 // level waits until every node is at the deployment's revision.
-func (d *deployer) level(ctx context.Context, res client.Deployed) ([]client.DeployedNode, error) {
+func (d *deployer) level(ctx context.Context, res serviceapi.Deployed) ([]serviceapi.DeployedNode, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, d.timeout, errNotLevel)
 	defer cancel()
 	tick := time.NewTicker(200 * time.Millisecond)
 	defer tick.Stop()
-	var states []client.DeployedNode
+	var states []serviceapi.DeployedNode
 	for {
-		nodes, err := d.c.Nodes(ctx)
+		nodes, err := d.c.List(ctx, statusapi.ListNodes, wire.None{})
 		switch {
 		case errors.Is(context.Cause(ctx), errNotLevel) && states != nil:
 			return states, nil
@@ -161,17 +166,17 @@ var errNotLevel = errors.New("timed out waiting for all nodes to run the new cod
 
 // nodeStates says of each node whether it runs the deployment, and whether all
 // have come so far as they will: waiting longer helps only a node that is behind.
-func nodeStates(nodes []client.Node, res client.Deployed) (states []client.DeployedNode, settled bool) {
+func nodeStates(nodes []nodeapi.Node, res serviceapi.Deployed) (states []serviceapi.DeployedNode, settled bool) {
 	settled = true
 	for _, n := range nodes {
-		s := client.DeployedNode{Name: n.Name, OK: true}
+		s := serviceapi.DeployedNode{Name: n.Name, OK: true}
 		for _, told := range res.Nodes {
 			if told.Name == n.Name {
 				s = told
 			}
 		}
 		// A node that gossip still hears has only missed one request; gossip tells its revision.
-		slow := n.State == "unknown" && slices.ContainsFunc(nodes, func(by client.Node) bool { return by.Local && slices.Contains(n.SeenBy, by.Name) })
+		slow := n.State == "unknown" && slices.ContainsFunc(nodes, func(by nodeapi.Node) bool { return by.Local && slices.Contains(n.SeenBy, by.Name) })
 		switch {
 		case n.State != "up" && !slow:
 			s.OK, s.Error = false, fmt.Sprintf("the node has been %s since %s", n.State, screen.LocalTime(n.Since))
@@ -184,7 +189,7 @@ func nodeStates(nodes []client.Node, res client.Deployed) (states []client.Deplo
 	return states, settled
 }
 
-func deployTable(o *screen.Screen, found []deploy.Found, res client.Deployed) {
+func deployTable(o *screen.Screen, found []deploy.Found, res serviceapi.Deployed) {
 	for _, p := range res.Packages {
 		for _, w := range p.Warnings {
 			showPlace(o, find(found, w.Package), w)
@@ -204,12 +209,12 @@ func deployTable(o *screen.Screen, found []deploy.Found, res client.Deployed) {
 	}
 }
 
-func nodeFault(n client.DeployedNode) string {
-	return client.BuildMessage{File: n.File, Line: n.Line, Column: n.Column, Text: n.Error}.String()
+func nodeFault(n serviceapi.DeployedNode) string {
+	return api.BuildMessage{File: n.File, Line: n.Line, Column: n.Column, Text: n.Error}.String()
 }
 
 // notRunning is the error when a node does not run what was deployed.
-func notRunning(res client.Deployed) error {
+func notRunning(res serviceapi.Deployed) error {
 	var names []string
 	for _, n := range res.Nodes {
 		if !n.OK {
@@ -225,7 +230,7 @@ func notRunning(res client.Deployed) error {
 
 // refused shows what the compiler says, with the lines that it speaks of.
 func (d *deployer) refused(found []deploy.Found, err error) error {
-	p, ok := errors.AsType[*client.Problem](err)
+	p, ok := errors.AsType[*api.Problem](err)
 	if !ok {
 		return fmt.Errorf("deploy: %w", err)
 	}
@@ -245,15 +250,15 @@ func (d *deployer) refused(found []deploy.Found, err error) error {
 
 // refusal is what a script gets of a deployment that does not compile: the form
 // of a deployment, in which no node runs the code.
-func refusal(found []deploy.Found, messages []client.BuildMessage) client.Deployed {
-	out := client.Deployed{Services: []string{}, Packages: []client.DeployedPackage{}}
+func refusal(found []deploy.Found, messages []api.BuildMessage) serviceapi.Deployed {
+	out := serviceapi.Deployed{Services: []string{}, Packages: []serviceapi.DeployedPackage{}}
 	var names []string
 	for _, f := range found {
 		names = append(names, f.Name)
 	}
 	out.Package = strings.Join(names, ",")
 	for _, m := range messages {
-		n := client.DeployedNode{Error: m.Text, File: m.File, Line: m.Line, Column: m.Column}
+		n := serviceapi.DeployedNode{Error: m.Text, File: m.File, Line: m.Line, Column: m.Column}
 		if f := find(found, m.Package); f != nil && m.File != "" {
 			n.File = f.Path(m.File)
 		}

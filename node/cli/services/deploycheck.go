@@ -4,15 +4,17 @@ import (
 	"context"
 	"fmt"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // dryRun has the cluster compile packages and shows what deploying them would do.
-func (d *deployer) dryRun(ctx context.Context, found []deploy.Found, packages []client.Package) error {
-	checked, err := d.c.Check(ctx, client.CheckRequest{Packages: packages})
+func (d *deployer) dryRun(ctx context.Context, found []deploy.Found, packages []api.Package) error {
+	checked, err := d.c.List(ctx, serviceapi.CheckPackages, wire.WithBody(serviceapi.CheckRequest{Packages: packages}))
 	if err != nil {
 		return fmt.Errorf("deploy: %w", err)
 	}
@@ -39,7 +41,7 @@ func (d *deployer) dryRun(ctx context.Context, found []deploy.Found, packages []
 }
 
 // checkTable tells what each package would change.
-func checkTable(o *screen.Screen, found []deploy.Found, checked []client.CheckedPackage) {
+func checkTable(o *screen.Screen, found []deploy.Found, checked []serviceapi.CheckedPackage) {
 	for _, p := range checked {
 		for _, w := range p.Warnings {
 			showPlace(o, find(found, w.Package), w)

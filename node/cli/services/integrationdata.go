@@ -21,7 +21,7 @@ send it through the integration's channel. Only CSV, JSON and JSON Lines are sup
 		Example: "  signalbox integrations sample stock > sample.csv\n  signalbox send stock --sample -d @sample.csv",
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			sample, err := client.Call(ctx, c, integrationapi.ShowIntegrationSample, wire.Name{Name: given[0]})
+			sample, err := c.Call(ctx, integrationapi.ShowIntegrationSample, wire.Name{Name: given[0]})
 			if err != nil {
 				return err
 			}
@@ -42,7 +42,7 @@ func newIntegrationRows(a *app) *cobra.Command {
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			in.Name = given[0]
-			out, err := client.Call(ctx, c, integrationapi.ListIntegrationRows, in)
+			out, err := c.Call(ctx, integrationapi.ListIntegrationRows, in)
 			if err != nil {
 				return err
 			}

@@ -26,7 +26,7 @@ each. The command waits up to 15 seconds for a run in progress.`,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			name, request := given[0], integrationapi.ForgetRequest{All: len(given) == 1, Key: given[1:]}
 			if request.All && !yes {
-				memory, err := client.Call(ctx, c, integrationapi.ShowIntegrationMemory, wire.Name{Name: name})
+				memory, err := c.Call(ctx, integrationapi.ShowIntegrationMemory, wire.Name{Name: name})
 				if err != nil {
 					return err
 				}
@@ -34,7 +34,7 @@ each. The command waits up to 15 seconds for a run in progress.`,
 					return err
 				}
 			}
-			out, err := client.Call(ctx, c, integrationapi.ForgetIntegrationKeys, wire.NameAndBody[integrationapi.ForgetRequest]{Name: name, Body: request})
+			out, err := c.Call(ctx, integrationapi.ForgetIntegrationKeys, wire.WithNameAndBody(name, request))
 			if err != nil {
 				return err
 			}

@@ -19,15 +19,15 @@ func (a *app) withTargetFlag(cmd *cobra.Command, done string, op wire.Op[integra
 	var target string
 	forAll := cmd.RunE
 	forOne := a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-		var s integrationapi.Summary
-		if err := c.Integration(ctx, given[0], &s); err != nil {
+		s, err := c.Call(ctx, integrationapi.ShowIntegration, wire.Name{Name: given[0]})
+		if err != nil {
 			return err
 		}
 		i := slices.IndexFunc(s.Queues, func(q integrationapi.TargetQueue) bool { return q.Target == target })
 		if i < 0 {
 			return fmt.Errorf("integration %s has no target %q with a queue; list its queues with signalbox integrations show", s.Name, target)
 		}
-		if _, err := client.Call(ctx, c, op, integrationapi.QueueInput{Name: s.Name, Queue: s.Queues[i].Name}); err != nil {
+		if _, err := c.Call(ctx, op, integrationapi.QueueInput{Name: s.Name, Queue: s.Queues[i].Name}); err != nil {
 			return err
 		}
 		return a.Show(map[string]string{done: s.Name, "target": target}, func(o *screen.Screen) {

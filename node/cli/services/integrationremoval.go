@@ -14,7 +14,7 @@ import (
 )
 
 func decisionOf(given []string) wire.NameAndBody[integrationapi.RemovalDecision] {
-	return wire.NameAndBody[integrationapi.RemovalDecision]{Name: given[0], Body: integrationapi.RemovalDecision{ID: given[1]}}
+	return wire.WithNameAndBody(given[0], integrationapi.RemovalDecision{ID: given[1]})
 }
 
 func newIntegrationConfirm(a *app) *cobra.Command {
@@ -26,7 +26,7 @@ the rows. It fails if a later run has ended the question.`,
 		Example: "  signalbox integrations confirm stock 5f3a9c21",
 		Args:    command.Args(2, 2, "NAME ID"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			out, err := client.Call(ctx, c, integrationapi.ConfirmRemoval, decisionOf(given))
+			out, err := c.Call(ctx, integrationapi.ConfirmRemoval, decisionOf(given))
 			if err != nil {
 				return err
 			}
@@ -47,7 +47,7 @@ func newIntegrationDecline(a *app) *cobra.Command {
 		Example: "  signalbox integrations decline stock 5f3a9c21",
 		Args:    command.Args(2, 2, "NAME ID"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			if _, err := client.Call(ctx, c, integrationapi.DeclineRemoval, decisionOf(given)); err != nil {
+			if _, err := c.Call(ctx, integrationapi.DeclineRemoval, decisionOf(given)); err != nil {
 				return err
 			}
 			return a.Show(map[string]string{"declined": given[1]}, func(o *screen.Screen) { o.Line("declined; no rows were removed") })

@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
 )
 
@@ -24,8 +24,7 @@ channels and jobs that call it. The counts are totals of all its runs.`,
 		Example: "  signalbox integrations\n  signalbox integrations pause stock",
 		Args:    command.Args(0, 0, ""), Annotations: map[string]string{command.NeedsNoChild: "yes"},
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, _ []string) error {
-			var all api.List[integrationapi.Summary]
-			err := c.Integrations(ctx, &all)
+			all, err := c.Call(ctx, integrationapi.ListIntegrations, wire.None{})
 			if err != nil {
 				return err
 			}
@@ -36,9 +35,9 @@ channels and jobs that call it. The counts are totals of all its runs.`,
 		newIntegrationRuns(a),
 		newIntegrationRows(a),
 		newIntegrationSample(a),
-		a.withTargetFlag(a.integrationAction("pause", "Pause an integration's channels and jobs", "paused", (*client.Client).PauseIntegration), "paused", integrationapi.PauseTargetQueue),
-		a.withTargetFlag(a.integrationAction("resume", "Resume a paused integration", "resumed", (*client.Client).ResumeIntegration), "resumed", integrationapi.ResumeTargetQueue),
-		a.integrationAction("run", "Start an integration's job, or poll its source now", "started", (*client.Client).RunIntegration),
+		a.withTargetFlag(a.integrationAction("pause", "Pause an integration's channels and jobs", "paused", integrationapi.PauseIntegration), "paused", integrationapi.PauseTargetQueue),
+		a.withTargetFlag(a.integrationAction("resume", "Resume a paused integration", "resumed", integrationapi.ResumeIntegration), "resumed", integrationapi.ResumeTargetQueue),
+		a.integrationAction("run", "Start an integration's job, or poll its source now", "started", integrationapi.RunIntegration),
 		newIntegrationForget(a),
 		newIntegrationRedeliver(a),
 		newIntegrationAccept(a),
@@ -54,8 +53,7 @@ func (a *app) integrationNames(cmd *cobra.Command, given []string, _ string) ([]
 		return nil, command.NoFiles
 	}
 	return a.Ask(cmd, func(ctx context.Context, c *client.Client) (names []string, err error) {
-		var all api.List[integrationapi.Summary]
-		err = c.Integrations(ctx, &all)
+		all, err := c.Call(ctx, integrationapi.ListIntegrations, wire.None{})
 		for _, s := range all.Items {
 			names = append(names, s.Name)
 		}
@@ -120,13 +118,11 @@ func newIntegrationRuns(a *app) *cobra.Command {
 		Long: "A run processes one message, file or job run. Each record that it reads is\nwritten, skipped or rejected.",
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			var s integrationapi.Summary
-			err := c.Integration(ctx, given[0], &s)
+			s, err := c.Call(ctx, integrationapi.ShowIntegration, wire.Name{Name: given[0]})
 			if err != nil {
 				return err
 			}
-			var activity integrationapi.Activity
-			err = c.IntegrationRuns(ctx, s.Name, &activity)
+			activity, err := c.Call(ctx, integrationapi.ListIntegrationRuns, wire.Name{Name: s.Name})
 			if err != nil {
 				return err
 			}
@@ -157,12 +153,12 @@ the integration does not resume it. The queues of its targets are paused too.`,
 It does not wait for the result; see "signalbox integrations show".`,
 }
 
-func (a *app) integrationAction(verb, short, done string, act func(*client.Client, context.Context, string) error) *cobra.Command {
+func (a *app) integrationAction(verb, short, done string, op wire.Op[wire.Name, wire.None]) *cobra.Command {
 	return &cobra.Command{
 		Use: verb + " NAME", Short: short, Long: integrationHelp[verb], Example: "  signalbox integrations " + verb + " stock",
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			if err := act(c, ctx, given[0]); err != nil {
+			if err := c.Do(ctx, op, wire.Name{Name: given[0]}); err != nil {
 				return err
 			}
 			return a.Show(map[string]string{done: given[0]}, func(o *screen.Screen) { o.Line("%s integration %s", done, screen.Clean(given[0])) })
@@ -184,8 +180,7 @@ new integration would deliver their records again.`,
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if !yes && !in.DryRun {
-				var plan integrationapi.Deletion
-				err := c.DeleteIntegration(ctx, given[0], integrationapi.DeleteRequest{DryRun: true}, &plan)
+				plan, err := c.Call(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody(given[0], integrationapi.DeleteRequest{DryRun: true}))
 				if err != nil {
 					return err
 				}
@@ -201,8 +196,7 @@ new integration would deliver their records again.`,
 				}
 				in.Expect = plan.Deleted
 			}
-			var out integrationapi.Deletion
-			err := c.DeleteIntegration(ctx, given[0], in, &out)
+			out, err := c.Call(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody(given[0], in))
 			if err != nil {
 				return err
 			}

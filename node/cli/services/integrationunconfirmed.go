@@ -43,8 +43,8 @@ func (a *app) decideUnconfirmedKeys(action, done string) *cobra.Command {
 		Example: "  signalbox integrations " + action + " prices 4f1c2a9be07d",
 		Args:    command.Args(2, 2, "NAME and ID"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			in := wire.NameAndBody[integrationapi.KeysDecision]{Name: given[0], Body: integrationapi.KeysDecision{ID: given[1], Action: action}}
-			out, err := client.Call(ctx, c, integrationapi.DecideUnconfirmedKeys, in)
+			in := wire.WithNameAndBody(given[0], integrationapi.KeysDecision{ID: given[1], Action: action})
+			out, err := c.Call(ctx, integrationapi.DecideUnconfirmedKeys, in)
 			if err != nil {
 				return err
 			}

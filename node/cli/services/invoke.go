@@ -10,8 +10,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 func newInvoke(a *app) *cobra.Command {
@@ -72,7 +75,7 @@ func explainMissing(ctx context.Context, c *client.Client, name string, err erro
 	if command.ExitCode(err) != command.ExitNotFound {
 		return err
 	}
-	services, _ := c.Services(ctx) //nolint:errcheck // without the list, the original error stands
+	services, _ := c.List(ctx, serviceapi.ListServices, wire.None{}) //nolint:errcheck // without the list, the original error stands
 	for _, s := range services {
 		if s.Name == name && !s.Running && s.Problem != "" {
 			return fmt.Errorf("the service is deployed, but this node cannot run it: %s", s.Problem)
@@ -82,7 +85,7 @@ func explainMissing(ctx context.Context, c *client.Client, name string, err erro
 }
 
 // detailsText returns a service's own validation errors as one line each, and other details as JSON.
-func detailsText(p *client.Problem) string {
+func detailsText(p *api.Problem) string {
 	var faults []map[string]string
 	if p.Code != "invalid_input" || json.Unmarshal(p.Details, &faults) != nil || len(faults) == 0 {
 		return string(p.Details)
@@ -100,7 +103,7 @@ func detailsText(p *client.Problem) string {
 // invokeFailed tells a service's error with all that the API knows of it. The
 // exit code of an error that the service gave is 1 whatever its code.
 func (a *app) invokeFailed(name string, err error) error {
-	p, ok := errors.AsType[*client.Problem](err)
+	p, ok := errors.AsType[*api.Problem](err)
 	if !ok {
 		return fmt.Errorf("invoke %s: %w", name, err)
 	}

@@ -3,7 +3,7 @@ package services
 import (
 	"testing"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 func TestDetailsText(t *testing.T) {
@@ -12,7 +12,7 @@ func TestDetailsText(t *testing.T) {
 		`[{"pointer":"/a","message":"bad"},{"pointer":"/b","message":"worse"}]`: "/a: bad\n         /b: worse",
 		other: other,
 	} {
-		if got := detailsText(&client.Problem{Code: "invalid_input", Details: []byte(details)}); got != want {
+		if got := detailsText(&api.Problem{Code: "invalid_input", Details: []byte(details)}); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -9,6 +9,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/invocationapi"
 )
 
 func newOutcome(a *app) *cobra.Command {
@@ -24,7 +26,7 @@ call, the error code and message are printed; developers also see the cause.`,
   signalbox outcome 06h0kecgx392e9npjre32mbsh0 -o json | jq .state`,
 		Args: command.Args(1, 1, "ID"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			seen, err := c.Invocation(ctx, given[0])
+			seen, err := c.Call(ctx, invocationapi.ShowInvocation, wire.ID{ID: given[0]})
 			if err != nil {
 				return fmt.Errorf("show outcome of %s: %w", given[0], err)
 			}

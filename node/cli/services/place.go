@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/runtime/deploy"
@@ -12,10 +12,10 @@ import (
 )
 
 // buildMessages converts the compiler's messages about a package to those of the API.
-func buildMessages(pkg string, messages []engine.Message) []client.BuildMessage {
-	var out []client.BuildMessage
+func buildMessages(pkg string, messages []engine.Message) []api.BuildMessage {
+	var out []api.BuildMessage
 	for _, m := range messages {
-		out = append(out, client.BuildMessage{Package: pkg, File: m.File, Line: m.Line, Column: m.Column, Text: m.Text})
+		out = append(out, api.BuildMessage{Package: pkg, File: m.File, Line: m.Line, Column: m.Column, Text: m.Text})
 	}
 	return out
 }
@@ -23,7 +23,7 @@ func buildMessages(pkg string, messages []engine.Message) []client.BuildMessage 
 // showPlace writes a message of the compiler as editors and terminals know it,
 // file:line:column: text, with the line of the source and a mark under the column.
 // found is the package of the message; nil shows the message alone.
-func showPlace(s *screen.Screen, found *deploy.Found, m client.BuildMessage) {
+func showPlace(s *screen.Screen, found *deploy.Found, m api.BuildMessage) {
 	source := ""
 	if found != nil && m.File != "" {
 		source = compiledText(found, m.File)

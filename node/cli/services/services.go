@@ -11,6 +11,9 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/timeseriesapi"
 )
 
 func newServices(a *app) *cobra.Command {
@@ -25,13 +28,13 @@ JSON Schemas of its input and output.`,
 		Args: command.Args(0, 1, "NAME"), ValidArgsFunction: a.CompleteService,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if len(given) == 1 {
-				s, err := c.Service(ctx, given[0])
+				s, err := c.Call(ctx, serviceapi.ShowService, wire.Name{Name: given[0]})
 				if err != nil {
 					return noService(fmt.Errorf("get service %s: %w", given[0], err))
 				}
 				return a.Show(s, func(o *screen.Screen) { serviceFacts(o, s) })
 			}
-			services, err := c.Services(ctx)
+			services, err := c.List(ctx, serviceapi.ListServices, wire.None{})
 			if err != nil {
 				return fmt.Errorf("list services: %w", err)
 			}
@@ -48,10 +51,10 @@ func noService(err error) error {
 	return err
 }
 
-func serviceTable(o *screen.Screen, services []client.Service) {
+func serviceTable(o *screen.Screen, services []serviceapi.Service) {
 	var rows [][]screen.Cell
 	for _, s := range services {
-		var f client.Figures // zero before the first call
+		var f timeseriesapi.Figures // zero before the first call
 		if s.Figures != nil {
 			f = *s.Figures
 		}
@@ -63,7 +66,7 @@ func serviceTable(o *screen.Screen, services []client.Service) {
 	o.Table([]string{"NAME", "PACKAGE", "ENGINE", "VERSION", "STATE", "CALLS", "ERRORS", "P95"}, rows)
 }
 
-func serviceState(s client.Service) screen.Cell {
+func serviceState(s serviceapi.Service) screen.Cell {
 	switch {
 	case !s.Running:
 		return screen.Styled(screen.Red, "not running")
@@ -73,7 +76,7 @@ func serviceState(s client.Service) screen.Cell {
 	return screen.Styled(screen.Green, "running")
 }
 
-func serviceFacts(o *screen.Screen, s client.Service) {
+func serviceFacts(o *screen.Screen, s serviceapi.Service) {
 	facts := [][2]string{
 		{"name", s.Name},
 		{"description", screen.OrDash(s.Doc)},

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/integration/effective"
@@ -62,9 +62,9 @@ type tester struct {
 // testReport is the outcome of one package as scripts get it.
 type testReport struct {
 	engine.TestReport
-	DurationMS float64               `json:"duration_ms"`
-	OK         bool                  `json:"ok"`
-	Messages   []client.BuildMessage `json:"messages,omitempty"` // of a package that does not compile
+	DurationMS float64            `json:"duration_ms"`
+	OK         bool               `json:"ok"`
+	Messages   []api.BuildMessage `json:"messages,omitempty"` // of a package that does not compile
 }
 
 func (t *tester) run(ctx context.Context, paths []string) error {
@@ -221,7 +221,7 @@ func (t *tester) tellError(found *deploy.Found, e *engine.TestError) {
 	o := t.a.Out
 	at := ""
 	if e.File != "" {
-		at = client.BuildMessage{File: found.Path(e.File), Line: e.Line, Column: e.Column, Text: ""}.String()
+		at = api.BuildMessage{File: found.Path(e.File), Line: e.Line, Column: e.Column, Text: ""}.String()
 	}
 	o.Line("    %s%s", o.Paint(screen.Bold, screen.Clean(at)), screen.CleanText(indentRest(e.Message)))
 	showExcerpt(o, compiledText(found, e.File), e.Line, e.Column)

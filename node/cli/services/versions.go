@@ -10,6 +10,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 func newVersions(a *app) *cobra.Command {
@@ -22,7 +24,7 @@ the content hash and who deployed it and when. The active version is marked with
   signalbox versions orders.create -o json | jq -r '.[1].hash'`,
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.CompleteService,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			versions, err := c.Versions(ctx, given[0])
+			versions, err := c.List(ctx, serviceapi.ListVersions, wire.Name{Name: given[0]})
 			if err != nil {
 				return noService(fmt.Errorf("list versions of %s: %w", given[0], err))
 			}
@@ -41,7 +43,7 @@ the content hash and who deployed it and when. The active version is marked with
 }
 
 func newRollbackService(a *app) *cobra.Command {
-	in := client.RollbackService{}
+	in := serviceapi.RollbackService{}
 	cmd := &cobra.Command{
 		Use: "rollback-service NAME [HASH]", Short: "Roll back a service to an earlier version",
 		Long: `Rolls back a service, and all other services in its package, to the version with
@@ -59,7 +61,7 @@ version. The switch is atomic and creates a new revision.`,
 					return noService(fmt.Errorf("roll back service %s: %w", name, err))
 				}
 			}
-			res, err := c.RollbackService(ctx, name, in)
+			res, err := c.Call(ctx, serviceapi.RollbackServiceOp, wire.WithNameAndBody(name, in))
 			if err != nil {
 				return noService(fmt.Errorf("roll back service %s: %w", name, err))
 			}
@@ -75,7 +77,7 @@ version. The switch is atomic and creates a new revision.`,
 
 // findVersion finds the version whose hash begins with prefix.
 func findVersion(ctx context.Context, c *client.Client, service, prefix string) (string, error) {
-	versions, err := c.Versions(ctx, service)
+	versions, err := c.List(ctx, serviceapi.ListVersions, wire.Name{Name: service})
 	if err != nil {
 		return "", err
 	}
@@ -103,7 +105,7 @@ func (a *app) completeVersion(cmd *cobra.Command, given []string, typed string) 
 		return nil, command.NoFiles
 	}
 	words := a.Ask(cmd, func(ctx context.Context, c *client.Client) ([]string, error) {
-		versions, err := c.Versions(ctx, given[0])
+		versions, err := c.List(ctx, serviceapi.ListVersions, wire.Name{Name: given[0]})
 		var out []string
 		for _, v := range versions {
 			if !v.Current {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/runtime/deploy"
@@ -107,6 +107,6 @@ func (w *watcher) deploy(ctx context.Context) error {
 
 // isUnavailable reports whether a request failed because the node or its ODB is unavailable.
 func isUnavailable(err error) bool {
-	p, ok := errors.AsType[*client.Problem](err)
+	p, ok := errors.AsType[*api.Problem](err)
 	return command.ExitCode(err) == command.ExitUnreachable || ok && p.Status == http.StatusServiceUnavailable
 }

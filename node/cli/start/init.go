@@ -5,12 +5,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/wire/hostapi"
 )
 
 // made is what init tells scripts.
@@ -45,7 +45,7 @@ The node is not started; use "signalbox run".`,
 			return err
 		}
 		values["name"] = cfg.Name // a host may be renamed, a node may not
-		if err := a.StopSetupMode(cmd.Context(), client.SetupInit); err != nil {
+		if err := a.StopSetupMode(cmd.Context(), hostapi.SetupInit); err != nil {
 			return err
 		}
 		if err := bootstrap.Init(cmd.Context(), bootstrap.Config{Dir: cfg.Dir, Values: values, Env: a.Env.LookupEnv, Log: command.NewLogger(a.Env.Stderr, "warn", cfg.LogFormat)}); err != nil {

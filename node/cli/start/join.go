@@ -11,9 +11,11 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/ops/joining"
+	"signalbox.internal/node/wire/hostapi"
 )
 
 const joinLong = `Joins this host to a cluster as a new node. The command obtains a certificate,
@@ -87,7 +89,7 @@ func newJoin(a *app) *cobra.Command {
 		if err := a.chooseCluster(cmd.Context(), &in, given, flags); err != nil {
 			return err
 		}
-		if err := a.StopSetupMode(cmd.Context(), client.SetupJoin); err != nil {
+		if err := a.StopSetupMode(cmd.Context(), hostapi.SetupJoin); err != nil {
 			return err
 		}
 		return a.join(cmd.Context(), in, flags.wait)
@@ -168,7 +170,7 @@ func (a *app) join(ctx context.Context, in joining.Config, wait time.Duration) e
 func joinFailure(err error, wait time.Duration) error {
 	f := command.Failf(command.ExitCode(err), "%w", err)
 	_, forged := errors.AsType[x509.UnknownAuthorityError](err) // the server presents the CA, which did not sign its certificate
-	_, responded := errors.AsType[*client.Problem](err)
+	_, responded := errors.AsType[*api.Problem](err)
 	unreachable := errors.Is(err, client.ErrUnreachable) && !responded // a later address may have responded
 	switch {
 	case errors.Is(err, context.DeadlineExceeded) && !responded:

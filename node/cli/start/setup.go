@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/setup"
 	"signalbox.internal/node/internal/platform/winservice"
+	"signalbox.internal/node/wire/hostapi"
 )
 
 const setupLong = `Sets up a host that is waiting in "signalbox run --setup", as the packaged
@@ -162,7 +163,7 @@ func (a *app) showWaitingHosts(ctx context.Context) error {
 }
 
 // setupRequest builds the request from the flags, and asks for its secrets.
-func (a *app) setupRequest(cmd *cobra.Command, f setupFlags, input *command.Input) (in client.Setup, err error) {
+func (a *app) setupRequest(cmd *cobra.Command, f setupFlags, input *command.Input) (in hostapi.Setup, err error) {
 	in.Settings = f.settings.Given(cmd)
 	for _, pair := range f.set {
 		key, value, ok := strings.Cut(pair, "=")
@@ -189,15 +190,15 @@ func (a *app) setupRequest(cmd *cobra.Command, f setupFlags, input *command.Inpu
 	in.Paused, in.StartTunnels, in.ReplaceCluster = f.pause.Paused, f.pause.StartTunnels, f.pause.ReplaceCluster
 	switch {
 	case f.init:
-		in.Action = client.SetupInit
+		in.Action = hostapi.SetupInit
 		in.Password, err = access.OptionalPassword(a.App)
 	case f.forward:
-		in.Action = client.SetupJoin
+		in.Action = hostapi.SetupJoin
 	case f.join != "":
-		in.Action = client.SetupJoin
+		in.Action = hostapi.SetupJoin
 		in.Token, err = argumentOrStdin(input, f.join)
 	case f.restore != "":
-		in.Action = client.SetupRestore
+		in.Action = hostapi.SetupRestore
 		in.Passphrase, err = f.passphrase()
 	default:
 		err = command.Usagef("--init, --join TOKEN or --restore FILE is required")

@@ -19,6 +19,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire/hostapi"
 	"signalbox.internal/odb/atomicfile"
 	"signalbox.internal/odb/backoff"
 )
@@ -32,7 +33,7 @@ func (a *app) setUpHost(cmd *cobra.Command, linkText string, f setupFlags) error
 	}
 	defer host.Close()
 	in, err := a.setupRequest(cmd, f, input)
-	if err == nil && in.Action == client.SetupRestore {
+	if err == nil && in.Action == hostapi.SetupRestore {
 		err = a.uploadBackup(ctx, host, f.restore)
 	}
 	if err != nil {
@@ -117,7 +118,7 @@ func (a *app) uploadBackup(ctx context.Context, host *client.Client, name string
 	}
 	defer file.Close() //nolint:errcheck // only read
 	a.Note("Uploading %s …", name)
-	chunk, reported := make([]byte, client.MaxSetupChunk), time.Now()
+	chunk, reported := make([]byte, hostapi.MaxSetupChunk), time.Now()
 	for offset := int64(0); ; offset += int64(len(chunk)) {
 		n, err := io.ReadFull(file, chunk)
 		if err != nil && !errors.Is(err, io.EOF) && !errors.Is(err, io.ErrUnexpectedEOF) {
@@ -138,7 +139,7 @@ func (a *app) followSetup(ctx context.Context, host *client.Client) (stop func()
 	ctx, cancel := context.WithCancel(ctx)
 	var running sync.WaitGroup
 	running.Go(func() {
-		var shown client.SetupProgress
+		var shown hostapi.SetupProgress
 		for backoff.Sleep(ctx, 500*time.Millisecond) {
 			state, err := host.SetupHost(ctx)
 			switch p := state.Progress; {
@@ -155,7 +156,7 @@ func (a *app) followSetup(ctx context.Context, host *client.Client) (stop func()
 	return func() { cancel(); running.Wait() }
 }
 
-func (a *app) awaitNode(ctx context.Context, result client.SetupResult) error {
+func (a *app) awaitNode(ctx context.Context, result hostapi.SetupResult) error {
 	a.Note("Waiting for node %s to start …", screen.Clean(result.Node))
 	node, err := pinnedClient(result.URLs, result.CA, "")
 	if err != nil {
@@ -170,7 +171,7 @@ func (a *app) awaitNode(ctx context.Context, result client.SetupResult) error {
 	return nil
 }
 
-func showSetupResult(o *screen.Screen, r client.SetupResult) {
+func showSetupResult(o *screen.Screen, r hostapi.SetupResult) {
 	o.Line("The host is now node %s of cluster %s.", screen.Clean(r.Node), screen.Clean(r.Cluster))
 	o.Line("")
 	facts := [][2]string{{"  Control", strings.Join(r.URLs, " ")}, {"  CA", r.CA}}

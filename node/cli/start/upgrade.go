@@ -11,9 +11,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 const upgradeLong = `Switches the node running on this host to another binary without dropping
@@ -60,7 +63,7 @@ const upgradeEvery = 100 * time.Millisecond
 // upgradedNode is what became of a node.
 type upgradedNode struct {
 	Node string `json:"node"`
-	client.Upgrade
+	upgradeapi.Upgrade
 }
 
 func newUpgrade(a *app) *cobra.Command {
@@ -178,11 +181,11 @@ func (u *upgrader) run(ctx context.Context, file string) (upgradedNode, error) {
 	defer c.Close()
 	out := upgradedNode{Node: shownName(u.dir, u.a.Env.LookupEnv)}
 	u.say("%s: checking %s …", out.Node, file)
-	in := client.BeginUpgrade{File: file, TimeoutSeconds: int64(u.given.timeout.Seconds()), Interrupt: u.given.interrupt}
+	in := upgradeapi.BeginUpgrade{File: file, TimeoutSeconds: int64(u.given.timeout.Seconds()), Interrupt: u.given.interrupt}
 	if u.given.workTimeout != defaultWorkTimeout { // the node may have any release, and rejects fields that it does not know
 		in.WorkTimeoutSeconds = int64(u.given.workTimeout.Seconds())
 	}
-	if out.Upgrade, err = c.BeginUpgrade(ctx, in); err != nil {
+	if out.Upgrade, err = c.Call(ctx, upgradeapi.BeginUpgradeOp, wire.WithBody(in)); err != nil {
 		return out, err
 	}
 	u.say("%s: starting version %s alongside %s …", out.Node, out.To, out.From)
@@ -192,19 +195,19 @@ func (u *upgrader) run(ctx context.Context, file string) (upgradedNode, error) {
 
 // follow tells how far the node is until the change is over. The question waits while the
 // node switches, and may be lost with the program that it was put to.
-func (u *upgrader) follow(ctx context.Context, c *client.Client, now client.Upgrade) (client.Upgrade, error) {
+func (u *upgrader) follow(ctx context.Context, c *client.Client, now upgradeapi.Upgrade) (upgradeapi.Upgrade, error) {
 	begun, heard := now.Begun, time.Now()
 	tick := time.NewTicker(upgradeEvery)
 	defer tick.Stop()
 	for !now.Over() {
 		switch now.State {
-		case client.UpgradeLeaving:
+		case upgradeapi.UpgradeLeaving:
 			if now.Work != nil && now.Work.Count > 0 {
 				u.say("Waiting for running work: %s …", screen.Clean(now.Work.Describe()))
 			} else if now.Messages > 0 {
 				u.say("Waiting for services to finish processing %s …", screen.Plural(now.Messages, "message"))
 			}
-		case client.UpgradeMigrating:
+		case upgradeapi.UpgradeMigrating:
 			if now.Error != "" {
 				return now, command.Failf(command.ExitFailed, "version %s is serving the previous configuration but cannot migrate the database: %s; it will keep retrying", now.To, now.Error).
 					Trying("fix the cause, then check signalbox status")
@@ -216,7 +219,7 @@ func (u *upgrader) follow(ctx context.Context, c *client.Client, now client.Upgr
 			return now, command.Failf(command.ExitFailed, "the upgrade continues on the node").Trying("signalbox status to check its version")
 		case <-tick.C:
 		}
-		next, err := c.Upgrade(ctx)
+		next, err := c.Call(ctx, upgradeapi.GetUpgrade, wire.None{})
 		switch {
 		case isRefused(err), err == nil && !next.Begun.Equal(begun):
 			return now, command.Failf(command.ExitFailed, "the node restarted during the upgrade; see its log for the reason")
@@ -226,7 +229,7 @@ func (u *upgrader) follow(ctx context.Context, c *client.Client, now client.Upgr
 			return now, fmt.Errorf("the node has not responded since %s: %w", heard.Format(time.TimeOnly), err)
 		}
 	}
-	if now.State == client.UpgradeFailed {
+	if now.State == upgradeapi.UpgradeFailed {
 		return now, command.Failf(command.ExitFailed, "%s; version %s is still serving", now.Error, now.From)
 	}
 	return now, nil
@@ -235,8 +238,8 @@ func (u *upgrader) follow(ctx context.Context, c *client.Client, now client.Upgr
 // isRefused reports whether a node does not know the token any more: each start makes a new
 // one, which a program that takes over keeps.
 func isRefused(err error) bool {
-	p, ok := errors.AsType[*client.Problem](err)
-	return ok && p.Code == client.CodeUnauthorized
+	p, ok := errors.AsType[*api.Problem](err)
+	return ok && p.Code == api.CodeUnauthorized
 }
 
 func (a *app) showUpgrades(all []upgradedNode) error {

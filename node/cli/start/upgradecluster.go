@@ -10,9 +10,11 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 const (
@@ -76,7 +78,7 @@ func (u *clusterUpgrader) disconnect() {
 }
 
 // start uploads the binaries and starts the upgrade, or aborts the one in progress.
-func (u *clusterUpgrader) start(ctx context.Context, files []string) (now client.ClusterUpgrade, err error) {
+func (u *clusterUpgrader) start(ctx context.Context, files []string) (now upgradeapi.ClusterUpgrade, err error) {
 	if u.given.timeout < 10*time.Second || u.given.timeout > time.Hour {
 		return now, command.Usagef("invalid --timeout %s: must be between 10s and 1h for a cluster upgrade", u.given.timeout)
 	}
@@ -88,10 +90,10 @@ func (u *clusterUpgrader) start(ctx context.Context, files []string) (now client
 	}
 	err = u.call(func(c *client.Client) error {
 		if u.given.abort {
-			now, err = c.AbortClusterUpgrade(ctx)
+			now, err = c.Call(ctx, upgradeapi.AbortClusterUpgrade, wire.None{})
 			return err
 		}
-		in := client.BeginClusterUpgrade{TimeoutSeconds: int64(u.given.timeout / time.Second), Interrupt: u.given.interrupt}
+		in := upgradeapi.BeginClusterUpgrade{TimeoutSeconds: int64(u.given.timeout / time.Second), Interrupt: u.given.interrupt}
 		for i, file := range files {
 			u.Note("Uploading %s …", screen.Clean(file))
 			binary, err := uploadBinary(ctx, c, file, signatures[i])
@@ -100,7 +102,7 @@ func (u *clusterUpgrader) start(ctx context.Context, files []string) (now client
 			}
 			in.Binaries = append(in.Binaries, binary.SHA256)
 		}
-		now, err = c.BeginClusterUpgrade(ctx, in)
+		now, err = c.Call(ctx, upgradeapi.BeginClusterUpgradeOp, wire.WithBody(in))
 		return err
 	})
 	return now, err
@@ -119,10 +121,10 @@ func readSignature(binary string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(file, maxSignatureFile))
 }
 
-func uploadBinary(ctx context.Context, c *client.Client, path string, signature []byte) (client.UpgradeBinary, error) {
+func uploadBinary(ctx context.Context, c *client.Client, path string, signature []byte) (base.UpgradeBinary, error) {
 	file, err := os.Open(path)
 	if err != nil {
-		return client.UpgradeBinary{}, err
+		return base.UpgradeBinary{}, err
 	}
 	defer file.Close() //nolint:errcheck // only read
 	return c.UploadBinary(ctx, file, signature)
@@ -130,7 +132,7 @@ func uploadBinary(ctx context.Context, c *client.Client, path string, signature 
 
 // follow shows the progress until the upgrade is over. Requests may fail meanwhile, because the node
 // that serves them is upgraded too.
-func (u *clusterUpgrader) follow(ctx context.Context, now client.ClusterUpgrade) (client.ClusterUpgrade, error) {
+func (u *clusterUpgrader) follow(ctx context.Context, now upgradeapi.ClusterUpgrade) (upgradeapi.ClusterUpgrade, error) {
 	heard := time.Now()
 	tick := time.NewTicker(clusterPollEvery)
 	defer tick.Stop()
@@ -140,9 +142,9 @@ func (u *clusterUpgrader) follow(ctx context.Context, now client.ClusterUpgrade)
 			return now, command.Failf(command.ExitFailed, "the upgrade continues in the cluster").Trying("signalbox upgrade --status, or --abort to roll it back")
 		case <-tick.C:
 		}
-		var next client.ClusterUpgrade
+		var next upgradeapi.ClusterUpgrade
 		err := u.call(func(c *client.Client) (err error) {
-			next, err = c.ClusterUpgrade(ctx)
+			next, err = c.Call(ctx, upgradeapi.GetClusterUpgrade, wire.None{})
 			return err
 		})
 		switch {
@@ -164,17 +166,17 @@ func (u *clusterUpgrader) follow(ctx context.Context, now client.ClusterUpgrade)
 	return now, nil
 }
 
-func detail(s client.UpgradeStep) string { return screen.Pick(s.Error != "", s.Error, s.Waiting) }
+func detail(s upgradeapi.UpgradeStep) string { return screen.Pick(s.Error != "", s.Error, s.Waiting) }
 
 // upgradeFailure returns an error unless an upgrade ended as the user wanted.
-func upgradeFailure(now client.ClusterUpgrade, aborting bool) error {
-	undone := now.State == api.ClusterUpgradeRejected || now.State == api.ClusterUpgradeRolledBack
+func upgradeFailure(now upgradeapi.ClusterUpgrade, aborting bool) error {
+	undone := now.State == upgradeapi.ClusterUpgradeRejected || now.State == upgradeapi.ClusterUpgradeRolledBack
 	switch {
 	case aborting && now.Committed:
 		return command.Failf(command.ExitConflict, "the upgrade was committed before it could be aborted")
-	case now.State == api.ClusterUpgradeDone, aborting && undone:
+	case now.State == upgradeapi.ClusterUpgradeDone, aborting && undone:
 		return nil
-	case undone && slices.ContainsFunc(now.Members, func(s client.UpgradeStep) bool { return s.Work != nil }):
+	case undone && slices.ContainsFunc(now.Members, func(s upgradeapi.UpgradeStep) bool { return s.Work != nil }):
 		return command.Failf(command.ExitFailed, "%s; every member runs its previous binary", now.Error).Trying("a longer --timeout, or --interrupt to cancel that work")
 	case undone:
 		return command.Failf(command.ExitFailed, "%s; every member runs its previous binary", now.Error)
@@ -196,16 +198,16 @@ func (u *clusterUpgrader) awaitSync(ctx context.Context) error {
 
 // upgradeStatus is the output of upgrade --status.
 type upgradeStatus struct {
-	client.ClusterUpgrade
-	Current []client.UpgradeMember `json:"current_members"`
+	upgradeapi.ClusterUpgrade
+	Current []upgradeapi.UpgradeMember `json:"current_members"`
 }
 
 func (u *clusterUpgrader) showStatus(ctx context.Context, c *client.Client) (err error) {
 	var status upgradeStatus
-	if status.ClusterUpgrade, err = c.ClusterUpgrade(ctx); err != nil {
+	if status.ClusterUpgrade, err = c.Call(ctx, upgradeapi.GetClusterUpgrade, wire.None{}); err != nil {
 		return err
 	}
-	if status.Current, err = c.UpgradeMembers(ctx); err != nil {
+	if status.Current, err = c.List(ctx, upgradeapi.ListUpgradeMembers, wire.None{}); err != nil {
 		return err
 	}
 	return u.Show(status, func(o *screen.Screen) {
@@ -221,8 +223,8 @@ func (u *clusterUpgrader) showStatus(ctx context.Context, c *client.Client) (err
 	})
 }
 
-func showProgress(o *screen.Screen, now client.ClusterUpgrade) {
-	if now.State == api.ClusterUpgradeNone {
+func showProgress(o *screen.Screen, now upgradeapi.ClusterUpgrade) {
+	if now.State == upgradeapi.ClusterUpgradeNone {
 		o.Line("No cluster upgrade has been run yet.")
 		return
 	}
@@ -232,7 +234,7 @@ func showProgress(o *screen.Screen, now client.ClusterUpgrade) {
 	}
 	o.Table([]string{"MEMBER", "STEP", "FROM", "VERSION", "REASON"}, rows)
 	o.Line("")
-	state := map[string]string{api.ClusterUpgradeRollingBack: "is rolling back", api.ClusterUpgradeRolledBack: "was rolled back", api.ClusterUpgradeRejected: "was rejected", api.ClusterUpgradeFailed: "failed"}[now.State]
+	state := map[string]string{upgradeapi.ClusterUpgradeRollingBack: "is rolling back", upgradeapi.ClusterUpgradeRolledBack: "was rolled back", upgradeapi.ClusterUpgradeRejected: "was rejected", upgradeapi.ClusterUpgradeFailed: "failed"}[now.State]
 	line := "The upgrade started at " + screen.LocalTime(now.Begun) + " by " + now.By + " " + screen.Pick(state != "", state, "is "+now.State)
 	if now.Error != "" {
 		line += ": " + now.Error

@@ -8,10 +8,11 @@ import (
 	"net"
 	"path/filepath"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/joining"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
 )
 
 // sharedODB and sharedData are where the nodes of a new box have their database
@@ -137,7 +138,7 @@ func (u *boxRun) join(ctx context.Context, host string, count int) error {
 		return err
 	}
 	defer api.Close()
-	token, err := api.CreateJoinToken(ctx, client.CreateJoinToken{Uses: count, TTLSeconds: 600, Note: "up --nodes"})
+	token, err := api.Call(ctx, joinapi.CreateJoinTokenOp, wire.WithBody(joinapi.CreateJoinToken{Uses: count, TTLSeconds: 600, Note: "up --nodes"}))
 	if err != nil {
 		return fmt.Errorf("create join token: %w", err)
 	}

@@ -11,6 +11,9 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/witness"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/hostapi"
+	"signalbox.internal/node/wire/joinapi"
 )
 
 const witnessLong = `Runs a witness in the foreground. A witness is the third voter in a two-node
@@ -85,7 +88,7 @@ func (a *app) joinAsWitness(ctx context.Context, in witness.Config, given []stri
 		}
 		in.Name = "witness-" + host
 	}
-	if err := a.StopSetupMode(ctx, client.SetupJoin); err != nil {
+	if err := a.StopSetupMode(ctx, hostapi.SetupJoin); err != nil {
 		return err
 	}
 	failure := witness.Join(ctx, in)
@@ -103,7 +106,7 @@ then exits automatically.`,
 		Example: `  signalbox witness remove laptop`,
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: command.Fixed(),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, args []string) error {
-			if err := c.RemoveWitness(ctx, args[0]); err != nil {
+			if err := c.Do(ctx, joinapi.RemoveWitness, wire.Name{Name: args[0]}); err != nil {
 				return err
 			}
 			a.Note("witness %s removed", args[0])

@@ -11,6 +11,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/stateapi"
 	"signalbox.internal/odb"
 )
 
@@ -36,7 +38,7 @@ func (a *app) names(cmd *cobra.Command, given []string, _ string) ([]string, cob
 }
 
 func newImport(a *app) *cobra.Command {
-	var in client.ImportDictionary
+	var in stateapi.ImportDictionary
 	cmd := &cobra.Command{
 		Use: "import NAME FILE", Short: "Create or replace a dictionary from a file",
 		Long: `Creates a dictionary or replaces its table. FILE is a CSV file as saved by a
@@ -58,7 +60,7 @@ removed, unless --raw is given.`,
 			if in.Table, err = a.file(given[1]); err != nil {
 				return err
 			}
-			done, err := c.ImportDictionary(ctx, given[0], in)
+			done, err := c.Call(ctx, stateapi.ImportDictionaryOp, wire.WithNameAndBody(given[0], in))
 			if err != nil {
 				return fmt.Errorf("import %s: %w", given[1], err)
 			}
@@ -124,11 +126,11 @@ Use --raw if another program reads the file.`,
 			var err error
 			switch {
 			case a.Flags.Output != command.OutputTable:
-				text, err = c.ExportDictionary(ctx, given[0], "json")
+				text, err = c.Fetch(ctx, stateapi.ExportDictionary, stateapi.ExportDictionaryInput{Name: given[0], Format: "json"})
 			case raw:
-				text, err = c.ExportRawDictionary(ctx, given[0])
+				text, err = c.Fetch(ctx, stateapi.ExportDictionary, stateapi.ExportDictionaryInput{Name: given[0], Raw: true})
 			default:
-				text, err = c.ExportDictionary(ctx, given[0], "csv")
+				text, err = c.Fetch(ctx, stateapi.ExportDictionary, stateapi.ExportDictionaryInput{Name: given[0], Format: "csv"})
 			}
 			if err != nil {
 				return fmt.Errorf("export dictionary %s: %w", given[0], err)
@@ -152,7 +154,7 @@ no translation, the exit code is 3.`,
 			if from == "" || to == "" {
 				return command.Usagef("--from and --to are required: the source and target systems")
 			}
-			found, err := c.Translate(ctx, given[0], from, to, given[1])
+			found, err := c.Call(ctx, stateapi.Translate, stateapi.TranslateInput{Name: given[0], From: from, To: to, Code: given[1]})
 			if err != nil {
 				return fmt.Errorf("translate %s: %w", given[1], err)
 			}

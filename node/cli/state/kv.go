@@ -11,6 +11,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/stateapi"
 )
 
 func newKV(a *app) *cobra.Command {
@@ -37,7 +39,7 @@ is 3.`,
   signalbox kv get limits | jq .per_day`,
 		Args: command.Args(1, 1, "KEY"),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			v, err := c.KeyValue(ctx, given[0])
+			v, err := c.Call(ctx, stateapi.ShowKeyValue, stateapi.Key{Key: given[0]})
 			if err != nil {
 				return noKey(err, "read %s", given[0])
 			}
@@ -59,7 +61,7 @@ func noKey(err error, format string, args ...any) error {
 }
 
 func newKVSet(a *app) *cobra.Command {
-	var in client.SetKeyValue
+	var in stateapi.SetKeyValue
 	var was string
 	var text bool
 	cmd := &cobra.Command{
@@ -86,7 +88,7 @@ exit code is 4.`,
 					return err
 				}
 			}
-			v, err := c.SetKeyValue(ctx, given[0], in)
+			v, err := c.Call(ctx, stateapi.PutKeyValue, stateapi.PutKeyValueInput{Key: given[0], Body: in})
 			if err != nil {
 				return fmt.Errorf("set %s: %w", given[0], err)
 			}
@@ -140,7 +142,7 @@ at the first key that does not exist.`,
 		Args:    command.Args(1, -1, "KEY..."),
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			for _, key := range given {
-				if err := c.DeleteKeyValue(ctx, key); err != nil {
+				if err := c.Do(ctx, stateapi.DeleteKeyValue, stateapi.Key{Key: key}); err != nil {
 					return noKey(err, "delete %s", key)
 				}
 			}
@@ -166,11 +168,11 @@ a value, items in a list, or fields in a hash.`,
 			if most < 1 {
 				return command.Usagef("invalid --limit %d: must be at least 1", most)
 			}
-			q := client.KeyValueQuery{Prefix: strings.Join(given, "")}
-			all := []client.KeyValue{}
+			q := stateapi.ListKeyValuesInput{Prefix: strings.Join(given, "")}
+			all := []stateapi.KeyValue{}
 			for {
-				q.Limit = min(1000, most-len(all))
-				page, err := c.KeyValues(ctx, q)
+				q.Limit = wire.Limit(min(1000, most-len(all)))
+				page, err := c.Call(ctx, stateapi.ListKeyValues, q)
 				if err != nil {
 					return fmt.Errorf("list keys: %w", err)
 				}
@@ -189,7 +191,7 @@ a value, items in a list, or fields in a hash.`,
 	return cmd
 }
 
-func keyTable(o *screen.Screen, all []client.KeyValue) {
+func keyTable(o *screen.Screen, all []stateapi.KeyValue) {
 	if len(all) == 0 {
 		o.Line("no keys found")
 		return

@@ -22,6 +22,8 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/resources"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // clusterNodes is how many nodes the figures of the cluster are about.
@@ -98,7 +100,7 @@ func spread(ctx context.Context, traffics []string, writers []readyLine, changes
 	for i := range changes {
 		text := fmt.Sprintf("kind: channel\nname: pace\nspec: {method: POST, path: /pace/%d, service: signalbox.echo}\n", i)
 		began := time.Now()
-		if _, err := apis[i%len(apis)].Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "pace.yaml", Text: text}}}); err != nil {
+		if _, err := apis[i%len(apis)].Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "pace.yaml", Text: text}}})); err != nil {
 			return nil, err
 		}
 		g, work := errgroup.WithContext(ctx)

@@ -10,6 +10,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // apiOf returns a client of the admin API at url.
@@ -28,7 +31,7 @@ func apiOf(url, caFile, token string) (*client.Client, error) {
 // deployPackages is how many packages the figure speaks of.
 const deployPackages = 1000
 
-func smallPackage(n, answer int) client.Package {
+func smallPackage(n, answer int) api.Package {
 	code := fmt.Sprintf(`import { service, t } from "@signalbox/sdk";
 export const s = service({
   name: "small.s%04d",
@@ -36,7 +39,7 @@ export const s = service({
   handle(_ctx, input) { return { n: input.n + %d }; },
 });
 `, n, answer)
-	return client.NewPackage(fmt.Sprintf("small-%04d", n), map[string][]byte{"main.ts": []byte(code)})
+	return api.NewPackage(fmt.Sprintf("small-%04d", n), map[string][]byte{"main.ts": []byte(code)})
 }
 
 // deploy measures a deployment of many packages and a single one among them.
@@ -46,7 +49,7 @@ func (b *bench) deploy(ctx context.Context) error {
 		return err
 	}
 	defer node.stop()
-	api, err := apiOf(ready.Control, ready.CA, ready.Token)
+	admin, err := apiOf(ready.Control, ready.CA, ready.Token)
 	if err != nil {
 		return err
 	}
@@ -54,12 +57,12 @@ func (b *bench) deploy(ctx context.Context) error {
 	if b.short {
 		count = 50
 	}
-	var req client.DeployRequest
+	var req serviceapi.DeployRequest
 	for i := range count {
 		req.Packages = append(req.Packages, smallPackage(i, 1))
 	}
 	began := time.Now()
-	if _, err := api.Deploy(ctx, req); err != nil {
+	if _, err := admin.Call(ctx, serviceapi.Deploy, wire.WithBody(req)); err != nil {
 		return err
 	}
 	took := time.Since(began)
@@ -67,7 +70,7 @@ func (b *bench) deploy(ctx context.Context) error {
 	var again []float64
 	for i := range 11 {
 		began := time.Now()
-		if _, err := api.Deploy(ctx, client.DeployRequest{Packages: []client.Package{smallPackage(i, 2)}}); err != nil {
+		if _, err := admin.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{smallPackage(i, 2)}})); err != nil {
 			return err
 		}
 		again = append(again, float64(time.Since(began).Microseconds())/1000)

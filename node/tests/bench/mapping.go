@@ -8,7 +8,10 @@ import (
 	"strings"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 const mappingServices = `import { service } from "@signalbox/sdk";
@@ -64,15 +67,15 @@ func (b *bench) mapping(ctx context.Context) error {
 		return err
 	}
 	defer node.stop()
-	api, err := apiOf(ready.Control, ready.CA, ready.Token)
+	admin, err := apiOf(ready.Control, ready.CA, ready.Token)
 	if err != nil {
 		return err
 	}
-	pkg := client.NewPackage("bench-mapping", map[string][]byte{"mapping.ts": []byte(mappingServices)})
-	if _, err := api.Deploy(ctx, client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage("bench-mapping", map[string][]byte{"mapping.ts": []byte(mappingServices)})
+	if _, err := admin.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		return err
 	}
-	if _, err := api.Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "mapping.yaml", Text: mappingChannels}}}); err != nil {
+	if _, err := admin.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "mapping.yaml", Text: mappingChannels}}})); err != nil {
 		return err
 	}
 	return b.compareMappings(ctx, ready.Traffic)

@@ -10,7 +10,10 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // outgoingDefinitions are a PostgreSQL server (its port, user and password) with three rates,
@@ -136,16 +139,16 @@ func (b *bench) askOthers(ctx context.Context, server *testservers.Server, partn
 		return err
 	}
 	defer node.stop()
-	api, err := apiOf(ready.Control, ready.CA, ready.Token)
+	admin, err := apiOf(ready.Control, ready.CA, ready.Token)
 	if err != nil {
 		return err
 	}
-	pkg := client.NewPackage("bench-outgoing", map[string][]byte{"outgoing.ts": []byte(typescriptOutgoing)})
-	if _, err := api.Deploy(ctx, client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage("bench-outgoing", map[string][]byte{"outgoing.ts": []byte(typescriptOutgoing)})
+	if _, err := admin.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		return err
 	}
 	text := fmt.Sprintf(outgoingDefinitions, server.Port, server.User, server.Password, partner)
-	if _, err := api.Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "outgoing.yaml", Text: text}}}); err != nil {
+	if _, err := admin.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "outgoing.yaml", Text: text}}})); err != nil {
 		return err
 	}
 	port, err := b.reservePort(ctx)

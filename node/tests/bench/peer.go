@@ -13,12 +13,15 @@ import (
 	"syscall"
 
 	"signalbox.internal/node"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/resources"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // peer plays one of the programs that are measured:
@@ -156,15 +159,15 @@ func benchNode(ctx context.Context, dir string, blind bool) error {
 
 // prepareNode deploys and applies what is measured, then says that it is ready.
 func prepareNode(ctx context.Context, info node.Info) error {
-	api, err := apiOf(info.Control, info.CA, info.Token)
+	admin, err := apiOf(info.Control, info.CA, info.Token)
 	if err != nil {
 		return err
 	}
-	pkg := client.NewPackage("bench-orders", map[string][]byte{"orders.ts": []byte(typescriptOrders)})
-	if _, err := api.Deploy(ctx, client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage("bench-orders", map[string][]byte{"orders.ts": []byte(typescriptOrders)})
+	if _, err := admin.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		return err
 	}
-	if _, err := api.Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "bench.yaml", Text: benchDefinitions}}}); err != nil {
+	if _, err := admin.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "bench.yaml", Text: benchDefinitions}}})); err != nil {
 		return err
 	}
 	return json.NewEncoder(os.Stdout).Encode(readyLine{Ready: true, Traffic: info.Traffic, Control: info.Control, CA: info.CA, Token: info.Token})

@@ -13,6 +13,10 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // benchPython is the interpreter that Debian's gunicorn uses.
@@ -85,7 +89,7 @@ func (b *bench) python(ctx context.Context) error {
 		server := testservers.Postgres(t) //nolint:contextcheck // it uses the context of t
 		rates, _, _ := strings.Cut(outgoingDefinitions, "---\n")
 		text := fmt.Sprintf(rates, server.Port, server.User, server.Password) + pythonChannels
-		if _, err := api.Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "python.yaml", Text: text}}}); err != nil {
+		if _, err := api.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "python.yaml", Text: text}}})); err != nil {
 			return err
 		}
 		if err := b.againstGunicorn(ctx, ready.Traffic, server.DSN()); err != nil {
@@ -95,9 +99,9 @@ func (b *bench) python(ctx context.Context) error {
 	})
 }
 
-func deployPython(ctx context.Context, api *client.Client, version int) error {
-	pkg := client.NewPackage("bench-python", map[string][]byte{"bench.py": fmt.Appendf(nil, "%s# %d\n", pythonServices, version)})
-	_, err := api.Deploy(ctx, client.DeployRequest{Packages: []client.Package{pkg}})
+func deployPython(ctx context.Context, admin *client.Client, version int) error {
+	pkg := api.NewPackage("bench-python", map[string][]byte{"bench.py": fmt.Appendf(nil, "%s# %d\n", pythonServices, version)})
+	_, err := admin.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}}))
 	return err
 }
 

@@ -13,6 +13,10 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 const topicServices = `import { service } from "@signalbox/sdk";
@@ -47,12 +51,12 @@ func (d *deliveries) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 
 // subscribe forwards two topics to the partner: one with a single partition, and one with a partition per node.
 func (c *postgresCluster) subscribe(ctx context.Context, partner string) (err error) {
-	api := c.apis[0]
-	pkg := client.NewPackage("scale", map[string][]byte{"main.ts": []byte(topicServices)})
+	admin := c.apis[0]
+	pkg := api.NewPackage("scale", map[string][]byte{"main.ts": []byte(topicServices)})
 	text := fmt.Sprintf(topicDefinitions, partner, len(c.nodes))
 	expired := until(ctx, time.Minute, func() bool { // until all members respond and have announced their features
-		if _, err = api.Deploy(ctx, client.DeployRequest{Packages: []client.Package{pkg}}); err == nil {
-			_, err = api.Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: "scale.yaml", Text: text}}})
+		if _, err = admin.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err == nil {
+			_, err = admin.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "scale.yaml", Text: text}}}))
 		}
 		return err == nil
 	})

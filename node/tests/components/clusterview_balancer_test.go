@@ -8,6 +8,8 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 const failing = `import { service, t } from "@signalbox/sdk";
@@ -24,7 +26,7 @@ func TestRequests(t *testing.T) {
 
 	end := n.BeginHello("/hi")
 	nodetest.Eventually(t, func() error {
-		p, err := n.API.Running(t.Context(), "")
+		p, err := n.API.Call(t.Context(), nodeapi.RunningRequests, nodeapi.RequestsInput{})
 		if err != nil {
 			return err
 		}
@@ -42,7 +44,7 @@ func TestRequests(t *testing.T) {
 	}
 	cid := answer.Header.Get("X-Correlation-Id")
 	nodetest.Eventually(t, func() error { // the client has its answer a moment before the request ends
-		p, err := n.API.Failed(t.Context(), cid)
+		p, err := n.API.Call(t.Context(), nodeapi.FailedRequests, nodeapi.RequestsInput{CID: cid})
 		if err != nil {
 			return err
 		}
@@ -51,11 +53,11 @@ func TestRequests(t *testing.T) {
 		}
 		return nil
 	})
-	if p, err := n.API.Failed(t.Context(), "nobody"); err != nil || p.Count != 0 || p.Items == nil {
+	if p, err := n.API.Call(t.Context(), nodeapi.FailedRequests, nodeapi.RequestsInput{CID: "nobody"}); err != nil || p.Count != 0 || p.Items == nil {
 		t.Errorf("with an unknown correlation id: %+v, %v", p, err)
 	}
 	testkit.Succeeds(t, func() error {
-		b, err := n.API.Balancer(t.Context())
+		b, err := n.API.Call(t.Context(), nodeapi.GetBalancer, wire.None{})
 		if err == nil && (len(b.Nodes) != 1 || b.Nodes[0].Name != n.Name || b.Nodes[0].State != "up" || b.Nodes[0].Requests < 2 || b.Nodes[0].P99MS <= 0) {
 			err = fmt.Errorf("the balancer tells %+v", b)
 		}

@@ -15,16 +15,21 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
 var quick = map[string]string{"network": "bench"}
 
-func nodeNamed(t *testing.T, api *client.Client, name string) client.Node {
+func nodeNamed(t *testing.T, api *client.Client, name string) nodeapi.Node {
 	t.Helper()
-	nodes, err := api.Nodes(t.Context())
+	nodes, err := api.List(t.Context(), statusapi.ListNodes, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +39,7 @@ func nodeNamed(t *testing.T, api *client.Client, name string) client.Node {
 		}
 	}
 	t.Fatalf("there is no node %s", name)
-	return client.Node{}
+	return nodeapi.Node{}
 }
 
 // A node that another one drains hands new requests on, ends those it has, stays so
@@ -44,7 +49,7 @@ func TestDrain(t *testing.T) {
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	first.Deploy("hello", nodetest.Hello)
 	first.Apply(nodetest.HelloAt("/hi"))
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	end := second.BeginHello("/hi")
 	nodetest.Eventually(t, func() error {
 		if n := nodeNamed(t, first.API, "second"); n.InFlight != 1 || !n.Ready {
@@ -52,7 +57,7 @@ func TestDrain(t *testing.T) {
 		}
 		return nil
 	})
-	n, err := first.API.SetRotation(t.Context(), "second", odb.Draining)
+	n, err := first.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody("second", nodeapi.SetRotation{Rotation: odb.Draining}))
 	if err != nil || n.Rotation != "draining" {
 		t.Fatalf("drain: %+v, %v", n, err)
 	}
@@ -83,7 +88,7 @@ func TestDrain(t *testing.T) {
 		}
 		return nil
 	})
-	if _, err := first.API.SetRotation(t.Context(), "second", odb.Maintenance); err != nil {
+	if _, err := first.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody("second", nodeapi.SetRotation{Rotation: odb.Maintenance})); err != nil {
 		t.Fatal(err)
 	}
 	if err := second.Stop(); err != nil {
@@ -93,7 +98,7 @@ func TestDrain(t *testing.T) {
 	if a := second.Do("GET", "/signalbox/ping", ""); a.Status != http.StatusServiceUnavailable {
 		t.Errorf("in maintenance it starts with %d", a.Status)
 	}
-	if _, err := second.API.SetRotation(t.Context(), "second", odb.Online); err != nil { // by itself, too
+	if _, err := second.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody("second", nodeapi.SetRotation{Rotation: odb.Online})); err != nil { // by itself, too
 		t.Fatal(err)
 	}
 	nodetest.Eventually(t, func() error {
@@ -110,10 +115,10 @@ func TestStopWithCallers(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	// If the node waited for its callers, it would wait for an hour.
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"drain_timeout": "1h"})
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token, map[string]string{"drain_timeout": "1h"})
 	for _, n := range []*nodetest.Node{first, second} {
 		nodetest.Eventually(t, func() error {
-			nodes, err := n.API.Nodes(t.Context())
+			nodes, err := n.API.List(t.Context(), statusapi.ListNodes, wire.None{})
 			if err == nil && (len(nodes) != 2 || !nodes[0].Ready || !nodes[1].Ready) {
 				err = fmt.Errorf("nodes are %+v", nodes)
 			}
@@ -133,7 +138,7 @@ func TestRemoveNode(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	keys := filepath.Join(second.Dir, "keys")
 	authority, err := cluster.OpenAuthority(keys, "")
 	if err != nil {
@@ -158,10 +163,10 @@ func TestRemoveNode(t *testing.T) {
 	if err := ask(); err != nil {
 		t.Fatalf("while it is a member: %v", err)
 	}
-	if err := second.API.RemoveNode(t.Context(), "second"); err == nil {
+	if err := second.API.Do(t.Context(), nodeapi.RemoveNode, wire.Name{Name: "second"}); err == nil {
 		t.Error("it removed itself")
 	}
-	if err := first.API.RemoveNode(t.Context(), "second"); err != nil {
+	if err := first.API.Do(t.Context(), nodeapi.RemoveNode, wire.Name{Name: "second"}); err != nil {
 		t.Fatal(err)
 	}
 	if err := ask(); err == nil {
@@ -173,11 +178,11 @@ func TestRemoveNode(t *testing.T) {
 	if _, err := nodetest.TryStart(t, nodetest.Options{Dir: second.Dir}); !errors.Is(err, node.ErrRemoved) {
 		t.Errorf("started again: %v", err)
 	}
-	if nodes, err := first.API.Nodes(t.Context()); err != nil || len(nodes) != 1 {
+	if nodes, err := first.API.List(t.Context(), statusapi.ListNodes, wire.None{}); err != nil || len(nodes) != 1 {
 		t.Errorf("nodes are %+v, %v", nodes, err)
 	}
 	// The name is free, the key is not.
-	nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 }
 
 // A node restarts when something supervises it, and else says why not.
@@ -185,11 +190,11 @@ func TestRestart(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	for _, name := range []string{"test", "second"} {
 		testkit.Succeeds(t, func() error { // once the first node sees the second as up
-			_, err := first.API.RestartNode(t.Context(), name)
-			if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusConflict || !strings.Contains(p.Error(), "nothing would restart it") {
+			_, err := first.API.Call(t.Context(), nodeapi.RestartNode, wire.Name{Name: name})
+			if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusConflict || !strings.Contains(p.Error(), "nothing would restart it") {
 				return fmt.Errorf("restart %s: %w", name, err)
 			}
 			return nil
@@ -198,14 +203,14 @@ func TestRestart(t *testing.T) {
 	if err := second.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	_, err := first.API.RestartNode(t.Context(), "second")
-	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusConflict {
+	_, err := first.API.Call(t.Context(), nodeapi.RestartNode, wire.Name{Name: "second"})
+	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusConflict {
 		t.Errorf("restart of a node that is down: %v", err)
 	}
 	second = nodetest.Start(t, nodetest.Options{Dir: second.Dir, Supervised: true})
-	var before client.Node
+	var before nodeapi.Node
 	nodetest.Eventually(t, func() error {
-		before, err = first.API.RestartNode(t.Context(), "second")
+		before, err = first.API.Call(t.Context(), nodeapi.RestartNode, wire.Name{Name: "second"})
 		return err
 	})
 	if !before.Supervised || before.Started.IsZero() || before.Name != "second" {

@@ -9,6 +9,10 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/timeseriesapi"
 )
 
 // Any node tells the figures of all of them, and names those that are missing.
@@ -18,7 +22,7 @@ func TestFiguresOfAllNodes(t *testing.T) {
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	first.Deploy("hello", nodetest.Hello)
 	first.Apply(nodetest.HelloAt("/hi"))
-	second := nodetest.Join(t, "second", first.JoinToken(api.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	for range 5 {
 		first.Do("POST", "/hi", `{"name":"Ala"}`)
 	}
@@ -28,7 +32,7 @@ func TestFiguresOfAllNodes(t *testing.T) {
 	second.Do("POST", "/hi", `{"name":`)
 	both := api.Coverage{Nodes: 2, Of: 2, Missing: []string{}}
 	nodetest.Eventually(t, func() error {
-		s, err := first.API.Status(t.Context())
+		s, err := first.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err != nil {
 			return err
 		}
@@ -45,7 +49,7 @@ func TestFiguresOfAllNodes(t *testing.T) {
 	})
 	for name, n := range map[string]*nodetest.Node{"first": first, "second": second} {
 		nodetest.Eventually(t, func() error {
-			all, err := n.API.StatsOfAll(t.Context())
+			all, err := n.API.Call(t.Context(), statusapi.GetStats, statusapi.StatsInput{All: true})
 			if err != nil {
 				return err
 			}
@@ -58,10 +62,10 @@ func TestFiguresOfAllNodes(t *testing.T) {
 	}
 	// A node forwards a request that arrives before the previous one has ended, so the split
 	// between the nodes can differ from what was sent to each.
-	var own [2]api.Stats
+	var own [2]statusapi.Stats
 	for i, n := range []*nodetest.Node{first, second} {
 		var err error
-		if own[i], err = n.API.Stats(t.Context()); err != nil || own[i].Coverage.Of != 1 {
+		if own[i], err = n.API.Call(t.Context(), statusapi.GetStats, statusapi.StatsInput{}); err != nil || own[i].Coverage.Of != 1 {
 			t.Errorf("%s says of itself: %+v, %v", n.Name, own[i], err)
 		}
 	}
@@ -72,7 +76,7 @@ func TestFiguresOfAllNodes(t *testing.T) {
 	var slowest time.Duration
 	nodetest.Eventually(t, func() error {
 		begun := time.Now()
-		s, err := first.API.Status(t.Context())
+		s, err := first.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err != nil {
 			return err
 		}
@@ -96,10 +100,10 @@ func TestStatusSaysWhatIsDown(t *testing.T) {
 	dead := testkit.Address(t)
 	first.Apply(nodetest.HelloAt("/hi") + "---\nkind: outgoing\nname: gone\nspec: {url: 'http://" + dead + "', allow: [127.0.0.0/8]}\n" +
 		"---\nkind: outgoing\nname: off\nspec: {url: 'http://" + dead + "', allow: [127.0.0.0/8], enabled: false}\n")
-	second := nodetest.Join(t, "second", first.JoinToken(api.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	second.Do("POST", "/hi", `{"name":5}`)
 	nodetest.Eventually(t, func() error {
-		s, err := first.API.Status(t.Context())
+		s, err := first.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err != nil {
 			return err
 		}
@@ -109,11 +113,11 @@ func TestStatusSaysWhatIsDown(t *testing.T) {
 		if c := s.ConnectionsDown[0]; c.Name != "gone" || c.Error == "" || c.Since.Before(started) || len(c.DownOn) != 2 || !slices.Contains(c.DownOn, "second") {
 			return fmt.Errorf("it says %+v", c)
 		}
-		all, err := second.API.ConnectionsOfAll(t.Context())
+		all, err := second.API.List(t.Context(), statusapi.ListConnections, statusapi.ListConnectionsInput{All: true})
 		if err != nil || len(all) != 2 || len(all[0].DownOn) != 2 || all[1].State == "down" {
 			return fmt.Errorf("connections of all are %+v, %w", all, err)
 		}
-		figures, err := first.API.StatsOfAll(t.Context())
+		figures, err := first.API.Call(t.Context(), statusapi.GetStats, statusapi.StatsInput{All: true})
 		if f := figuresOf(figures.Services, "hello.say"); err != nil || f.Errors != 1 || f.Refused != 1 || f.Failed != 0 || f.Recent.Refused != 1 || f.Recent.Failed != 0 {
 			return fmt.Errorf("the service's figures are %+v, %w", f, err)
 		}
@@ -125,11 +129,11 @@ func sameCoverage(a, b api.Coverage) bool {
 	return a.Nodes == b.Nodes && a.Of == b.Of && slices.Equal(a.Missing, b.Missing)
 }
 
-func figuresOf(all []api.Figures, name string) api.Figures {
+func figuresOf(all []timeseriesapi.Figures, name string) timeseriesapi.Figures {
 	for _, f := range all {
 		if f.Service == name || f.Channel == name {
 			return f
 		}
 	}
-	return api.Figures{}
+	return timeseriesapi.Figures{}
 }

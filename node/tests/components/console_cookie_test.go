@@ -4,8 +4,9 @@ import (
 	"net/http"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
 )
 
@@ -15,7 +16,7 @@ func TestTwoClustersOnOneHost(t *testing.T) {
 	var tabs []*browser
 	for range 2 {
 		n := nodetest.Start(t, nodetest.Options{})
-		if _, err := n.API.CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Viewer, Password: secret}); err != nil {
+		if _, err := n.API.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Viewer, Password: secret})); err != nil {
 			t.Fatal(err)
 		}
 		b := newBrowser(t, n)

@@ -18,10 +18,14 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/frontend/api"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/admin/console"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -118,7 +122,7 @@ func strict[T any](t *testing.T, text string) T {
 // one returns the one cluster of the list.
 func (b *browser) one() api.Cluster {
 	b.t.Helper()
-	list := read[client.List[api.Cluster]](b, "/api/clusters")
+	list := read[adminapi.List[api.Cluster]](b, "/api/clusters")
 	if len(list.Items) != 1 {
 		b.t.Fatalf("the list has %d clusters", len(list.Items))
 	}
@@ -144,7 +148,7 @@ const secret = "correct horse battery"
 // ann makes the account ann, a developer.
 func ann(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	if _, err := n.API.CreateAccount(t.Context(), client.CreateAccount{Name: "ann", Role: odb.Developer, Password: secret}); err != nil {
+	if _, err := n.API.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Developer, Password: secret})); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -209,7 +213,7 @@ func TestOneClusterAndItsSession(t *testing.T) {
 	if res := b.ask("POST", at+"/v1/definitions/channel", write); res.status != 201 {
 		t.Errorf("a write of the page: %d %s", res.status, res.body)
 	}
-	history, err := n.API.History(t.Context(), client.HistoryQuery{Limit: 1})
+	history, err := n.API.Call(t.Context(), revisionapi.History, revisionapi.HistoryInput{Limit: 1})
 	if err != nil || history.Items[0].Actor != "ann" || history.Items[0].Source != "browser" {
 		t.Errorf("the history says %+v, %v", history, err)
 	}
@@ -273,7 +277,7 @@ func TestSessionOfAToken(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	ann(t, n)
-	token, err := n.API.CreateToken(t.Context(), client.CreateToken{Account: "ann", Role: odb.Viewer, TTLSeconds: 3600})
+	token, err := n.API.Call(t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "ann", Role: odb.Viewer, TTLSeconds: 3600}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -296,7 +300,7 @@ func TestSessionOfAToken(t *testing.T) {
 	if res := b.ask("POST", at+"/sign-in", in); res.status != 200 {
 		t.Errorf("the token was revoked by a sign-out: %d", res.status)
 	}
-	if err := n.API.DeleteToken(t.Context(), token.ID); err != nil {
+	if err := n.API.Do(t.Context(), accessapi.DeleteToken, wire.ID{ID: token.ID}); err != nil {
 		t.Fatal(err)
 	}
 	if c := b.one(); c.SignedInAs != "" || c.SignInEnded == "" {
@@ -309,7 +313,7 @@ func TestRevokingSignOut(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	ann(t, n)
-	token, err := n.API.CreateToken(t.Context(), client.CreateToken{Account: "ann", TTLSeconds: 3600})
+	token, err := n.API.Call(t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "ann", TTLSeconds: 3600}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -333,7 +337,7 @@ func TestClaimInTheBrowser(t *testing.T) {
 	if res := b.ask("POST", at+"/claim", `{"code":"AAAA-AAAA-AAAA","password":"`+secret+`"}`); res.status != 403 {
 		t.Errorf("a wrong code: %d %s", res.status, res.body)
 	}
-	code, err := n.API.NewClaimCode(t.Context())
+	code, err := n.API.Call(t.Context(), signinapi.NewClaimCode, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -347,7 +351,7 @@ func TestClaimInTheBrowser(t *testing.T) {
 	if res := b.ask("GET", at+"/v1/accounts", ""); res.status != 200 {
 		t.Errorf("the new administrator reads the accounts: %d", res.status)
 	}
-	tokens, err := n.API.Tokens(t.Context())
+	tokens, err := n.API.List(t.Context(), accessapi.ListTokens, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -394,7 +398,7 @@ func TestEventsOfPages(t *testing.T) {
 			after = c.Cursor
 		}
 	}()
-	if err := n.API.DeleteAccount(t.Context(), "ann"); err != nil {
+	if err := n.API.Do(t.Context(), accessapi.DeleteAccount, wire.Name{Name: "ann"}); err != nil {
 		t.Fatal(err)
 	}
 	select {

@@ -13,7 +13,6 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/ops/recovery"
@@ -23,6 +22,8 @@ import (
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/upgrade"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -44,7 +45,7 @@ func initNode(t *testing.T) (config.Config, *sqldb.DB) {
 }
 
 // setUpgrade stores the state of an upgrade in the released format.
-func setUpgrade(t *testing.T, db *sqldb.DB, u api.ClusterUpgrade) {
+func setUpgrade(t *testing.T, db *sqldb.DB, u upgradeapi.ClusterUpgrade) {
 	t.Helper()
 	current, _, err := smallstate.ClusterUpgrade.ReadHead(t.Context(), db)
 	kittest.Check(t, err)
@@ -65,7 +66,7 @@ func TestCompiledServicesAreDefinedAfterCommit(t *testing.T) {
 	log, binaries, hash := slog.New(slog.DiscardHandler), binstore.New(cfg.Dir, ""), strings.Repeat("a", 64)
 	kittest.Check(t, os.MkdirAll(filepath.Dir(binaries.Path(hash)), 0o700))
 	kittest.Check(t, binaries.Save(binstore.State{Attempt: binstore.Attempt{Upgrade: "u", Phase: binstore.Trial, To: binstore.Binary{SHA256: hash}, TimeoutSeconds: 3600}}))
-	setUpgrade(t, db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeSwitching})
+	setUpgrade(t, db, upgradeapi.ClusterUpgrade{ID: "u", State: upgradeapi.ClusterUpgradeSwitching})
 	_, err := db.TakeLease(t.Context(), smallstate.CoordinatorLease.Name(), "test", time.Hour) // the test coordinates
 	kittest.Check(t, err)
 	process, err := upgrade.New(upgrade.Config{Running: binaries.Path(hash), Log: log})
@@ -86,7 +87,7 @@ func TestCompiledServicesAreDefinedAfterCommit(t *testing.T) {
 	if defined() {
 		t.Fatal("the service is defined although the binary can still be rolled back")
 	}
-	setUpgrade(t, db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeDone, Committed: true})
+	setUpgrade(t, db, upgradeapi.ClusterUpgrade{ID: "u", State: upgradeapi.ClusterUpgradeDone, Committed: true})
 	testkit.Eventually(t, "the service is defined", defined)
 }
 
@@ -96,7 +97,7 @@ func TestRestoreDiscardsUpgradeResult(t *testing.T) {
 	t.Parallel()
 	const passphrase = "correct horse battery staple"
 	cfg, db := initNode(t)
-	setUpgrade(t, db, api.ClusterUpgrade{ID: "u", State: api.ClusterUpgradeDone})
+	setUpgrade(t, db, upgradeapi.ClusterUpgrade{ID: "u", State: upgradeapi.ClusterUpgradeDone})
 	file, err := os.Create(filepath.Join(t.TempDir(), "backup"))
 	kittest.Check(t, err)
 	_, err = nodetest.Start(t, nodetest.Options{Dir: cfg.Dir}).API.Backup(t.Context(), passphrase, file)
@@ -106,8 +107,8 @@ func TestRestoreDiscardsUpgradeResult(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "restored")
 	_, err = recovery.Restore(t.Context(), recovery.RestoreConfig{File: file.Name(), Passphrase: passphrase, Dir: dir, Values: loopback(), Log: slog.New(slog.DiscardHandler)})
 	kittest.Check(t, err)
-	got, err := nodetest.Start(t, nodetest.Options{Dir: dir}).API.ClusterUpgrade(t.Context())
-	if err != nil || got.State != api.ClusterUpgradeNone {
+	got, err := nodetest.Start(t, nodetest.Options{Dir: dir}).API.Call(t.Context(), upgradeapi.GetClusterUpgrade, wire.None{})
+	if err != nil || got.State != upgradeapi.ClusterUpgradeNone {
 		t.Errorf("the restored cluster shows the upgrade %+v (%v)", got, err)
 	}
 }

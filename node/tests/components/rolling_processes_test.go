@@ -24,6 +24,11 @@ import (
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/restartapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // supervised runs a node as a process and starts it again whenever it ends with
@@ -138,7 +143,7 @@ func newThreeBoxes(t *testing.T, env ...string) *threeBoxes {
 	}
 	b.nodes = []*supervised{supervise(t, b.binary, b.box(1), env...)}
 	out, err := b.cli(1, "token", "create", "--uses", "2")
-	var token client.NewJoinToken
+	var token joinapi.NewJoinToken
 	if err == nil {
 		err = json.Unmarshal(out, &token)
 	}
@@ -159,7 +164,7 @@ func newThreeBoxes(t *testing.T, env ...string) *threeBoxes {
 	api.Deploy("hello", nodetest.Hello)
 	api.Apply(nodetest.HelloAt("/hi"))
 	nodetest.Eventually(t, func() error { // all nodes have it
-		s, err := api.API.Status(t.Context())
+		s, err := api.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err == nil && (!s.Level || s.Nodes.Up != 3) {
 			err = fmt.Errorf("status is %+v", s)
 		}
@@ -201,8 +206,8 @@ func (b *threeBoxes) slow(i int) (end func() nodetest.Answer) {
 	inFlight := func(want int64) {
 		b.t.Helper()
 		testkit.Eventually(b.t, fmt.Sprintf("box%d has %d requests in flight", i, want), func() bool {
-			nodes, err := api.Nodes(b.t.Context())
-			return err == nil && slices.ContainsFunc(nodes, func(n client.Node) bool { return n.Local && n.InFlight == want })
+			nodes, err := api.List(b.t.Context(), statusapi.ListNodes, wire.None{})
+			return err == nil && slices.ContainsFunc(nodes, func(n nodeapi.Node) bool { return n.Local && n.InFlight == want })
 		})
 	}
 	inFlight(0)
@@ -215,7 +220,7 @@ func (b *threeBoxes) slow(i int) (end func() nodetest.Answer) {
 func (b *threeBoxes) ready(api *client.Client) {
 	b.t.Helper()
 	nodetest.Eventually(b.t, func() error {
-		nodes, err := api.Nodes(b.t.Context())
+		nodes, err := api.List(b.t.Context(), statusapi.ListNodes, wire.None{})
 		for _, n := range nodes {
 			if !n.Ready || n.Rotation != "online" || len(nodes) != 3 {
 				return fmt.Errorf("nodes are %+v", nodes)
@@ -226,7 +231,7 @@ func (b *threeBoxes) ready(api *client.Client) {
 }
 
 // restartIs waits until a rolling restart is as it should be.
-func restartIs(t *testing.T, ask func(context.Context) (client.RollingRestart, error), ok func(client.RollingRestart) bool) (now client.RollingRestart) {
+func restartIs(t *testing.T, ask func(context.Context) (restartapi.RollingRestart, error), ok func(restartapi.RollingRestart) bool) (now restartapi.RollingRestart) {
 	t.Helper()
 	testkit.Succeeds(t, func() (err error) {
 		if now, err = ask(t.Context()); err == nil && !ok(now) {
@@ -235,6 +240,13 @@ func restartIs(t *testing.T, ask func(context.Context) (client.RollingRestart, e
 		return err
 	})
 	return now
+}
+
+// restartOf returns a function that reads the rolling restart through c.
+func restartOf(c *client.Client) func(context.Context) (restartapi.RollingRestart, error) {
+	return func(ctx context.Context) (restartapi.RollingRestart, error) {
+		return c.Call(ctx, restartapi.GetRestart, wire.None{})
+	}
 }
 
 // Three processes are restarted one after the other while requests come in, and
@@ -276,8 +288,8 @@ func TestRollingRestart(t *testing.T) {
 	if len(b.failed) > 0 || b.served.Load() == 0 {
 		t.Errorf("%d requests were answered, %d failed: %.500q", b.served.Load(), len(b.failed), b.failed)
 	}
-	var now client.RollingRestart
-	if out, err = b.cli(2, "restart", "--status"); err != nil || json.Unmarshal(out, &now) != nil || now.State != client.RestartDone || now.Ended == nil {
+	var now restartapi.RollingRestart
+	if out, err = b.cli(2, "restart", "--status"); err != nil || json.Unmarshal(out, &now) != nil || now.State != restartapi.RestartDone || now.Ended == nil {
 		t.Errorf("afterwards the status is %s (%v)", out, err)
 	}
 	t.Logf("%d requests were answered meanwhile", b.served.Load())
@@ -292,31 +304,31 @@ func TestRollingRestartEnds(t *testing.T) {
 	first, second := b.api(1), b.api(2)
 	b.ready(first)
 	end := b.slow(2)
-	if p, err := first.PlanRestart(t.Context()); err != nil || !p.Possible || len(p.Nodes) != 3 || p.Nodes[0].Name != "box2" || p.Nodes[2].Name != "box1" {
+	if p, err := first.Call(t.Context(), restartapi.PlanRestart, restartapi.PlanRestartInput{}); err != nil || !p.Possible || len(p.Nodes) != 3 || p.Nodes[0].Name != "box2" || p.Nodes[2].Name != "box1" {
 		t.Fatalf("the plan is %+v, %v", p, err)
 	}
-	begun, err := first.BeginRestart(t.Context(), client.BeginRestart{})
+	begun, err := first.Call(t.Context(), restartapi.BeginRestartOp, wire.WithBody(restartapi.BeginRestart{}))
 	if err != nil {
 		t.Fatal(err)
 	}
-	draining := func(now client.RollingRestart) bool {
+	draining := func(now restartapi.RollingRestart) bool {
 		s := now.Nodes[0]
-		return s.State == client.StepDraining && s.InFlight == 1 && s.Drained
+		return s.State == restartapi.StepDraining && s.InFlight == 1 && s.Drained
 	}
-	if now := restartIs(t, second.Restart, draining); now.ID != begun.ID || now.Driver != "box1" {
+	if now := restartIs(t, restartOf(second), draining); now.ID != begun.ID || now.Driver != "box1" {
 		t.Errorf("it is %+v, begun was %+v", now, begun)
 	}
-	if _, err := second.BeginRestart(t.Context(), client.BeginRestart{Nodes: []string{"box3"}}); err == nil || !strings.Contains(err.Error(), "in progress") {
+	if _, err := second.Call(t.Context(), restartapi.BeginRestartOp, wire.WithBody(restartapi.BeginRestart{Nodes: []string{"box3"}})); err == nil || !strings.Contains(err.Error(), "in progress") {
 		t.Errorf("a second restart: %v", err)
 	}
 	if out, err := b.cli(3, "restart", "--abort"); err != nil {
 		t.Fatalf("abort: %v %s", err, out)
 	}
-	now := restartIs(t, second.Restart, client.RollingRestart.Over)
-	if now.State != client.RestartAborted || now.AbortedBy == "" || now.Nodes[0].State != client.StepLeft || now.Nodes[2].State != client.StepLeft {
+	now := restartIs(t, restartOf(second), restartapi.RollingRestart.Over)
+	if now.State != restartapi.RestartAborted || now.AbortedBy == "" || now.Nodes[0].State != restartapi.StepLeft || now.Nodes[2].State != restartapi.StepLeft {
 		t.Errorf("ended is %+v", now)
 	}
-	if _, err := second.AbortRestart(t.Context()); err == nil {
+	if _, err := second.Call(t.Context(), restartapi.AbortRestart, wire.None{}); err == nil {
 		t.Error("what is over was ended")
 	}
 	b.ready(second)
@@ -334,11 +346,11 @@ func (b *threeBoxes) driverDies(second *client.Client) {
 	t := b.t
 	t.Helper()
 	end := b.slow(2)
-	if _, err := b.api(1).BeginRestart(t.Context(), client.BeginRestart{}); err != nil {
+	if _, err := b.api(1).Call(t.Context(), restartapi.BeginRestartOp, wire.WithBody(restartapi.BeginRestart{})); err != nil {
 		t.Fatal(err)
 	}
-	restartIs(t, second.Restart, func(now client.RollingRestart) bool {
-		return now.Nodes[0].State == client.StepDraining && now.Nodes[0].Drained
+	restartIs(t, restartOf(second), func(now restartapi.RollingRestart) bool {
+		return now.Nodes[0].State == restartapi.StepDraining && now.Nodes[0].Drained
 	})
 	b.nodes[0].killed.Store(true)
 	if err := b.nodes[0].process.Load().Kill(); err != nil {
@@ -347,19 +359,19 @@ func (b *threeBoxes) driverDies(second *client.Client) {
 	if a := end(); a.Status != http.StatusOK {
 		t.Errorf("the request that ran meanwhile: %d %s", a.Status, a.Body)
 	}
-	tick := time.Tick(time.Second)                                                     // each check starts a process
-	now := restartIs(t, func(context.Context) (now client.RollingRestart, err error) { // its nodes come back with other ports
+	tick := time.Tick(time.Second)                                                         // each check starts a process
+	now := restartIs(t, func(context.Context) (now restartapi.RollingRestart, err error) { // its nodes come back with other ports
 		<-tick
 		out, err := b.cli(2, "restart", "--status")
 		if err == nil {
 			err = json.Unmarshal(out, &now)
 		}
 		return now, err
-	}, client.RollingRestart.Over)
-	if now.State != client.RestartFailed || now.Driver == "box1" || !strings.Contains(now.Error, "box1: it does not respond") {
+	}, restartapi.RollingRestart.Over)
+	if now.State != restartapi.RestartFailed || now.Driver == "box1" || !strings.Contains(now.Error, "box1: it does not respond") {
 		t.Errorf("without its driver it ended as %+v", now)
 	}
-	for i, want := range []string{client.StepDone, client.StepDone, client.StepFailed} {
+	for i, want := range []string{restartapi.StepDone, restartapi.StepDone, restartapi.StepFailed} {
 		if now.Nodes[i].State != want {
 			t.Errorf("%s is %s, want %s", now.Nodes[i].Name, now.Nodes[i].State, want)
 		}

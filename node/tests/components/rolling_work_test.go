@@ -19,6 +19,12 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/restartapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -72,7 +78,7 @@ func (p *slowPartner) await(t *testing.T, effects ...string) {
 // workOf describes the running work of all nodes, and returns the node that runs the job.
 func workOf(t *testing.T, api *client.Client) (text, jobNode string) {
 	t.Helper()
-	for _, n := range kittest.Must(api.Nodes(t.Context()))(t) {
+	for _, n := range kittest.Must(api.List(t.Context(), statusapi.ListNodes, wire.None{}))(t) {
 		text += n.Work.Describe() + "\n"
 		for _, item := range n.Work.Items {
 			if item.Kind == base.WorkJob {
@@ -103,7 +109,7 @@ func TestRollingRestartRepeatsNoWork(t *testing.T) {
 	if err := os.Rename(filepath.Join(b.dir, "salaries.csv"), filepath.Join(inbox, "salaries.csv")); err != nil {
 		t.Fatal(err)
 	}
-	kittest.Must(first.API.RunJob(t.Context(), "export", json.RawMessage(`{"effect":"job"}`)))(t)
+	kittest.Must(first.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody("export", jobapi.RunJob{Payload: json.RawMessage(`{"effect":"job"}`)})))(t)
 	kittest.Must(first.API.Invoke(t.Context(), "work.flow", []byte(`{}`), ""))(t)
 	partner.await(t, "job", "row1", "step1")
 
@@ -122,7 +128,7 @@ func TestRollingRestartRepeatsNoWork(t *testing.T) {
 			t.Fatalf("%s does not stop at the job: %v", command, err)
 		}
 	}
-	kittest.Must(first.API.SetRotation(t.Context(), jobNode, odb.Online))(t)
+	kittest.Must(first.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody(jobNode, nodeapi.SetRotation{Rotation: odb.Online})))(t)
 	b.ready(first.API)
 
 	restarted := make(chan error, 1)
@@ -130,9 +136,9 @@ func TestRollingRestartRepeatsNoWork(t *testing.T) {
 		_, err := b.cli(1, "restart", "--rolling", "--wait")
 		restarted <- err
 	}()
-	restartIs(t, first.API.Restart, func(now client.RollingRestart) bool {
+	restartIs(t, restartOf(first.API), func(now restartapi.RollingRestart) bool {
 		for _, s := range now.Nodes {
-			if s.State == client.StepDraining && s.Drained && s.Work != nil && s.Work.Count > 0 && s.Work.Items[0].Kind != base.WorkSource {
+			if s.State == restartapi.StepDraining && s.Drained && s.Work != nil && s.Work.Count > 0 && s.Work.Items[0].Kind != base.WorkSource {
 				return true
 			}
 		}
@@ -149,8 +155,8 @@ func TestRollingRestartRepeatsNoWork(t *testing.T) {
 func (b *threeBoxes) viewer(admin *client.Client) *client.Client {
 	t := b.t
 	t.Helper()
-	kittest.Must(admin.CreateAccount(t.Context(), client.CreateAccount{Name: "monitor", Role: odb.Viewer}))(t)
-	token := kittest.Must(admin.CreateToken(t.Context(), client.CreateToken{Account: "monitor", TTLSeconds: 600}))(t)
+	kittest.Must(admin.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "monitor", Role: odb.Viewer})))(t)
+	token := kittest.Must(admin.Call(t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "monitor", TTLSeconds: 600})))(t)
 	run := kittest.Must(b.nodes[0].info())(t)
 	return nodetest.NewClient(t, run.Control, filepath.Join(b.box(1), "keys", "ca.crt"), token.Secret)
 }

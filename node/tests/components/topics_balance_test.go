@@ -7,8 +7,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -16,7 +20,7 @@ import (
 func awaitHeld(t *testing.T, n *nodetest.Node, want map[string]int) {
 	t.Helper()
 	nodetest.Eventually(t, func() error {
-		all, err := n.API.Consumers(t.Context())
+		all, err := n.API.Call(t.Context(), channelapi.ListConsumers, wire.None{})
 		got := map[string]int{}
 		for _, c := range all.Channels {
 			for _, s := range c.Nodes {
@@ -44,13 +48,13 @@ func TestPartitionsSpreadOverNodes(t *testing.T) {
 	p.failing.Store(true)
 	publish := func(i int, key string) {
 		nodetest.Eventually(t, func() error {
-			_, err := nodes[i%3].API.Publish(t.Context(), "orders", client.Publish{Body: fmt.Appendf(nil, `{"n":%d}`, i), ID: fmt.Sprint(i), Key: key})
+			_, err := nodes[i%3].API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("orders", topicapi.Publish{Body: fmt.Appendf(nil, `{"n":%d}`, i), ID: fmt.Sprint(i), Key: key}))
 			return err
 		})
 	}
 	rotate := func(r odb.Rotation) {
 		nodetest.Eventually(t, func() error {
-			_, err := first.API.SetRotation(t.Context(), "third", r)
+			_, err := first.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody("third", nodeapi.SetRotation{Rotation: r}))
 			return err
 		})
 	}
@@ -82,7 +86,7 @@ func TestPartitionsSpreadOverNodes(t *testing.T) {
 
 	for selected, want := range map[string]string{"second,third": "does not accept a list", "one": "has no effect"} {
 		nodetest.Eventually(t, func() error {
-			out, err := first.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "test.yaml", Text: fmt.Sprintf(billing, 2, selected)}}})
+			out, err := first.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "test.yaml", Text: fmt.Sprintf(billing, 2, selected)}}}))
 			if err == nil && !strings.Contains(fmt.Sprint(out.Warnings), want) {
 				t.Errorf("nodes=%s has the warnings %q, want %q", selected, out.Warnings, want)
 			}

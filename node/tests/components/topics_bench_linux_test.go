@@ -18,10 +18,11 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -89,7 +90,7 @@ func (l *load) publishToDone(t *testing.T, n *nodetest.Node) time.Duration {
 	n.Apply(fmt.Sprintf("kind: channel\nname: load\nspec: {transport: topic, topic: {name: load}, service: load.consume, max_in_flight: %d, nodes: %q}\n", consumers, n.Name))
 	start, total := time.Now(), int64(publishers**perPublisher)
 	callAll(t, n, "load.publish", *perPublisher)
-	awaitSubscription(t, n, "load", func(s client.Subscription) bool { return s.Depth == 0 })
+	awaitSubscription(t, n, "load", func(s topicapi.Subscription) bool { return s.Depth == 0 })
 	each := time.Since(start) / time.Duration(total)
 	if done := l.done.Load(); done < total {
 		t.Fatalf("%d of %d messages were processed", done, total)
@@ -178,7 +179,7 @@ func TestRateReplicated(t *testing.T) {
 	latencies := make([]time.Duration, 21)
 	for i := range latencies {
 		start, done := time.Now(), l.done.Load()
-		if _, err := nodes[1].API.Publish(t.Context(), "load", client.Publish{Body: []byte(`{"pad":""}`)}); err != nil {
+		if _, err := nodes[1].API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("load", topicapi.Publish{Body: []byte(`{"pad":""}`)})); err != nil {
 			t.Fatal(err)
 		}
 		for l.done.Load() == done && time.Since(start) < time.Minute {
@@ -212,12 +213,12 @@ func TestIdleChannels(t *testing.T) {
 		definitions = append(definitions, fmt.Sprintf("kind: channel\nname: c%d\nspec: {transport: topic, topic: {name: all}, service: signalbox.echo}\n", i))
 	}
 	n.Apply(strings.Join(definitions, "---\n"))
-	if _, err := n.API.Publish(t.Context(), "all", client.Publish{Body: []byte("1")}); err != nil { // so that every queue exists
+	if _, err := n.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("all", topicapi.Publish{Body: []byte("1")})); err != nil { // so that every queue exists
 		t.Fatal(err)
 	}
 	nodetest.Eventually(t, func() error {
-		all, err := n.API.Subscriptions(t.Context())
-		if slices.ContainsFunc(all, func(s client.Subscription) bool { return s.Depth > 0 }) {
+		all, err := n.API.List(t.Context(), topicapi.ListSubscriptions, wire.None{})
+		if slices.ContainsFunc(all, func(s topicapi.Subscription) bool { return s.Depth > 0 }) {
 			return errors.New("a subscription has a backlog")
 		}
 		return err

@@ -10,8 +10,11 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster/clock"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 func TestMessagesAreDatedByTheClustersClock(t *testing.T) {
@@ -22,10 +25,10 @@ func TestMessagesAreDatedByTheClustersClock(t *testing.T) {
 	p := deployServices(t, n, "kind: channel\nname: billing\nspec: {transport: topic, topic: {name: orders}, service: t.forward, attempts: 1}\n")
 	p.failing.Store(true)
 	n.Do("POST", "/publish", `{"topic":"orders","body":{"n":1}}`)
-	awaitSubscription(t, n, "billing", func(s client.Subscription) bool { return s.DeadLetters == 1 })
-	var all []client.Message
+	awaitSubscription(t, n, "billing", func(s topicapi.Subscription) bool { return s.DeadLetters == 1 })
+	var all []messageapi.Message
 	nodetest.Eventually(t, func() error {
-		page, err := n.API.Messages(t.Context(), client.MessageQuery{})
+		page, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{})
 		if all = page.Items; err != nil || len(all) != 2 {
 			return fmt.Errorf("the messages are %+v, %w; want the request and the dead letter", all, err)
 		}
@@ -54,7 +57,7 @@ func TestDelaysAfterClockCorrection(t *testing.T) {
 	p := deployServices(t, n, "kind: channel\nname: billing\nspec: {transport: topic, topic: {name: orders}, service: t.forward}\n")
 	awaitProblem := func(text string) {
 		testkit.Eventually(t, text, func() bool {
-			all, _ := n.API.Problems(t.Context())
+			all, _ := n.API.List(t.Context(), statusapi.ListProblems, wire.None{})
 			return strings.Contains(fmt.Sprint(all), text)
 		})
 	}

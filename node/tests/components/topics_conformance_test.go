@@ -8,6 +8,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector/sourcetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 func TestTopicConformance(t *testing.T) {
@@ -21,7 +23,7 @@ func TestTopicConformance(t *testing.T) {
 				Channel: sourcetest.Spec{"transport": "topic", "topic": sourcetest.Spec{"name": env.Name}},
 				Publish: func(ctx context.Context, messages []sourcetest.Message) error {
 					for _, m := range messages {
-						if _, err := env.API().Publish(ctx, env.Name, client.Publish{Body: m.Body, ID: m.ID, Key: m.Key}); err != nil {
+						if _, err := env.API().Call(ctx, topicapi.PublishOp, wire.WithNameAndBody(env.Name, topicapi.Publish{Body: m.Body, ID: m.ID, Key: m.Key})); err != nil {
 							return err
 						}
 					}
@@ -36,15 +38,15 @@ func TestTopicConformance(t *testing.T) {
 	})
 }
 
-func subscription(ctx context.Context, api *client.Client, channel string) (client.Subscription, error) {
-	all, err := api.Subscriptions(ctx)
+func subscription(ctx context.Context, api *client.Client, channel string) (topicapi.Subscription, error) {
+	all, err := api.List(ctx, topicapi.ListSubscriptions, wire.None{})
 	if err != nil {
-		return client.Subscription{}, err
+		return topicapi.Subscription{}, err
 	}
 	for _, s := range all {
 		if s.Channel == channel {
 			return s, nil
 		}
 	}
-	return client.Subscription{}, fmt.Errorf("%s is not among the subscriptions %+v", channel, all)
+	return topicapi.Subscription{}, fmt.Errorf("%s is not among the subscriptions %+v", channel, all)
 }

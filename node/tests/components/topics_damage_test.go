@@ -13,11 +13,14 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/placement"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -52,7 +55,7 @@ func TestDamagedPageStaysLocal(t *testing.T) {
 	}
 	p := deployServices(t, n, fmt.Sprintf(billingChannel, false))
 	for i := range total {
-		_, err := n.API.Publish(ctx, "orders", client.Publish{Body: fmt.Appendf(nil, `{"n":%d,"pad":"%400s"}`, i, "")})
+		_, err := n.API.Call(ctx, topicapi.PublishOp, wire.WithNameAndBody("orders", topicapi.Publish{Body: fmt.Appendf(nil, `{"n":%d,"pad":"%400s"}`, i, "")}))
 		check(err)
 	}
 	db, queue, _ := storedKeys(t, n)
@@ -65,19 +68,19 @@ func TestDamagedPageStaysLocal(t *testing.T) {
 	n.Apply(fmt.Sprintf(billingChannel, true))
 	publishOrder(t, n, "after the damage")
 	p.await(t, "billing", total)
-	awaitSubscription(t, n, "billing", func(s client.Subscription) bool { return s.Depth == 1 })
+	awaitSubscription(t, n, "billing", func(s topicapi.Subscription) bool { return s.Depth == 1 })
 	nodetest.Eventually(t, func() error {
-		status, err := n.API.Status(ctx)
+		status, err := n.API.Call(ctx, statusapi.GetStatus, wire.None{})
 		if text := fmt.Sprintf("%+v", status.Health); !strings.Contains(text, "The ODB file is damaged") || !strings.Contains(text, "(1 so far)") {
 			return fmt.Errorf("the health is %s, %w", text, err)
 		}
 		return nil
 	})
 	failed := map[string]error{}
-	_, failed["purge"] = n.API.PurgeSubscription(ctx, queue)
-	_, failed["purge --unreadable"] = n.API.PurgeUnreadable(ctx, queue)
+	_, failed["purge"] = n.API.Call(ctx, topicapi.PurgeSubscription, topicapi.PurgeSubscriptionInput{ID: queue})
+	_, failed["purge --unreadable"] = n.API.Call(ctx, topicapi.PurgeSubscription, topicapi.PurgeSubscriptionInput{ID: queue, Unreadable: true})
 	_, failed["backup"] = n.API.Backup(ctx, "a long enough passphrase", io.Discard)
-	_, failed["copy"] = n.API.CopyODB(ctx, "sqlite:copy.sqlite", func(client.CopyStep) {})
+	_, failed["copy"] = n.API.CopyODB(ctx, "sqlite:copy.sqlite", func(placementapi.CopyStep) {})
 	for name, err := range failed {
 		if !strings.Contains(fmt.Sprint(err), "signalbox odb salvage") {
 			t.Errorf("%s: %v", name, err)
@@ -117,7 +120,7 @@ func TestDamagedRecordsLoseNoMessages(t *testing.T) {
 	}
 	deployServices(t, n, fmt.Sprintf(payChannel, false))
 	for _, body := range []string{`{}`, `{}`, `{}`, `{"key":"payment"}`} {
-		_, err := n.API.Publish(ctx, "orders", client.Publish{Body: []byte(body)})
+		_, err := n.API.Call(ctx, topicapi.PublishOp, wire.WithNameAndBody("orders", topicapi.Publish{Body: []byte(body)}))
 		check(err)
 	}
 	db, queue, _ := storedKeys(t, n)
@@ -136,10 +139,10 @@ func TestDamagedRecordsLoseNoMessages(t *testing.T) {
 	n = nodetest.Start(t, nodetest.Options{Dir: n.Dir})
 	n.Apply(fmt.Sprintf(payChannel, true))
 	testkit.Eventually(t, "the waiting payment", func() bool {
-		all, _ := n.API.Problems(ctx)
+		all, _ := n.API.List(ctx, statusapi.ListProblems, wire.None{})
 		return strings.Contains(fmt.Sprint(all), "once record: the ODB file is damaged")
 	})
-	awaitSubscription(t, n, "billing", func(s client.Subscription) bool { return s.Depth == 2 && s.DeadLetters == 0 })
+	awaitSubscription(t, n, "billing", func(s topicapi.Subscription) bool { return s.Depth == 2 && s.DeadLetters == 0 })
 	cfg, _, err := config.Load(n.Dir, nil, nil)
 	check(err, n.Stop())
 	stopped, err := placement.OpenStopped(cfg, slog.New(slog.DiscardHandler))

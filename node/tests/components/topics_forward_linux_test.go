@@ -19,8 +19,14 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -63,8 +69,8 @@ func (s *sequences) ServeHTTP(_ http.ResponseWriter, req *http.Request) {
 // publish runs until ctx ends and its last message is confirmed.
 func (s *sequences) publish(ctx context.Context, api *client.Client, key string) {
 	for n := 1; ctx.Err() == nil; n++ {
-		in := client.Publish{Body: fmt.Appendf(nil, `{"n":%d}`, n), ID: fmt.Sprint(key, "/", n), Key: key}
-		out, err := api.Publish(s.t.Context(), "orders", in)
+		in := topicapi.Publish{Body: fmt.Appendf(nil, `{"n":%d}`, n), ID: fmt.Sprint(key, "/", n), Key: key}
+		out, err := api.Call(s.t.Context(), topicapi.PublishOp, wire.WithNameAndBody("orders", in))
 		if out.Duplicate {
 			s.t.Errorf("the new message %s was reported as a duplicate", in.ID)
 		}
@@ -72,7 +78,7 @@ func (s *sequences) publish(ctx context.Context, api *client.Client, key string)
 			s.t.Logf("retrying %s: %v", in.ID, err)
 			s.retries.Add(1)
 			<-time.After(200 * time.Millisecond) // the publisher's backoff
-			_, err = api.Publish(s.t.Context(), "orders", in)
+			_, err = api.Call(s.t.Context(), topicapi.PublishOp, wire.WithNameAndBody("orders", in))
 		}
 		s.confirmed.Add(1)
 	}
@@ -134,7 +140,7 @@ func failTopicWriter(t *testing.T, dsn string) int64 {
 	rotate := func(r odb.Rotation, boxes ...*nodetest.Box) {
 		for _, b := range boxes {
 			nodetest.Eventually(t, func() error {
-				_, err := others[0].API.SetRotation(t.Context(), b.Name, r)
+				_, err := others[0].API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody(b.Name, nodeapi.SetRotation{Rotation: r}))
 				return err
 			})
 		}
@@ -177,18 +183,18 @@ func failTopicWriter(t *testing.T, dsn string) int64 {
 // subscribeFleet applies [forwardingDefinitions], and returns the nodes by their rank for the topic.
 func subscribeFleet(t *testing.T, f *nodetest.Fleet, partner string) (writer *nodetest.Box, others []*nodetest.Box) {
 	t.Helper()
-	api := f.Boxes[0].API
-	pkg := client.NewPackage("t", map[string][]byte{"main.ts": []byte(services)})
-	definitions := client.Document{Name: "test.yaml", Text: fmt.Sprintf(forwardingDefinitions, partner)}
-	var billing client.Subscription
+	admin := f.Boxes[0].API
+	pkg := api.NewPackage("t", map[string][]byte{"main.ts": []byte(services)})
+	definitions := projectapi.Document{Name: "test.yaml", Text: fmt.Sprintf(forwardingDefinitions, partner)}
+	var billing topicapi.Subscription
 	nodetest.Eventually(t, func() (err error) {
-		if _, err := api.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+		if _, err := admin.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 			return err
 		}
-		if _, err := api.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{definitions}}); err != nil {
+		if _, err := admin.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{definitions}})); err != nil {
 			return err
 		}
-		billing, err = subscription(t.Context(), api, "billing")
+		billing, err = subscription(t.Context(), admin, "billing")
 		return err
 	})
 	priority := func(b *nodetest.Box) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(billing.ID+b.Name))) }

@@ -7,9 +7,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -41,7 +45,7 @@ func storedKeys(t *testing.T, n *nodetest.Node) (db *sqldb.DB, queue string, key
 func publishOrder(t *testing.T, n *nodetest.Node, id string) {
 	t.Helper()
 	nodetest.Eventually(t, func() error {
-		_, err := n.API.Publish(t.Context(), "orders", client.Publish{Body: []byte(`{"n":1}`), ID: id})
+		_, err := n.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("orders", topicapi.Publish{Body: []byte(`{"n":1}`), ID: id}))
 		return err
 	})
 }
@@ -52,16 +56,16 @@ func TestNodeThatMissedARotationUsesTheNewKey(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{})
 	deployServices(t, first, fmt.Sprintf(billingChannel, false))
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	if err := second.Stop(); err != nil {
 		t.Fatal(err)
 	}
-	r, err := first.API.RotateKeys(t.Context(), client.RotateKeys{})
+	r, err := first.API.Call(t.Context(), keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{}))
 	for err == nil && !r.Finished {
-		r, err = first.API.RotateKeys(t.Context(), client.RotateKeys{Key: r.Key})
+		r, err = first.API.Call(t.Context(), keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{Key: r.Key}))
 	}
 	if err == nil {
-		_, err = first.API.ForgetKeys(t.Context(), client.ForgetKeys{})
+		_, err = first.API.Call(t.Context(), keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{}))
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -81,13 +85,13 @@ func TestKeyReplacementReencryptsMessages(t *testing.T) {
 	p := deployServices(t, n, fmt.Sprintf(billingChannel, false))
 	publishOrder(t, n, "1")
 	_, _, before := storedKeys(t, n)
-	state, err := n.API.ReplaceKeys(t.Context(), client.ReplaceKeys{})
+	state, err := n.API.Call(t.Context(), keyapi.ReplaceKeysOp, wire.WithBody(keyapi.ReplaceKeys{}))
 	if err != nil {
 		t.Fatal(err)
 	}
 	nodetest.Eventually(t, func() error {
 		n.API = nodetest.NewClient(t, n.Control, n.CA, n.Token)
-		if state, err = n.API.KeyReplacement(t.Context()); err == nil && !state.Over() {
+		if state, err = n.API.Call(t.Context(), keyapi.GetKeyReplacement, wire.None{}); err == nil && !state.Over() {
 			return fmt.Errorf("the replacement is at %+v", state)
 		}
 		return err
@@ -111,12 +115,12 @@ func TestUnreadableMessageIsReportedAndPurged(t *testing.T) {
 	}
 	publishOrder(t, n, "1")
 	nodetest.Eventually(t, func() error {
-		if problems, err := n.API.Problems(t.Context()); !strings.Contains(fmt.Sprint(problems), "signalbox topics purge "+queue+" --unreadable") {
+		if problems, err := n.API.List(t.Context(), statusapi.ListProblems, wire.None{}); !strings.Contains(fmt.Sprint(problems), "signalbox topics purge "+queue+" --unreadable") {
 			return fmt.Errorf("the problems are %+v, %w", problems, err)
 		}
 		return nil
 	})
-	if out, err := n.API.PurgeUnreadable(t.Context(), queue); err != nil || out.Messages != 1 {
+	if out, err := n.API.Call(t.Context(), topicapi.PurgeSubscription, topicapi.PurgeSubscriptionInput{ID: queue, Unreadable: true}); err != nil || out.Messages != 1 {
 		t.Fatalf("purged %+v, %v; want one message", out, err)
 	}
 	p.await(t, "billing", 1)

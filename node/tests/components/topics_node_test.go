@@ -12,8 +12,18 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 const services = `import { service, t } from "@signalbox/sdk";
@@ -67,9 +77,9 @@ func deployServices(t *testing.T, n *nodetest.Node, more string) *partner {
 		p.reports = append(p.reports, r)
 	}))
 	t.Cleanup(server.Close)
-	pkg := client.NewPackage("t", map[string][]byte{"main.ts": []byte(services)})
+	pkg := api.NewPackage("t", map[string][]byte{"main.ts": []byte(services)})
 	nodetest.Eventually(t, func() error {
-		_, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}})
+		_, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}}))
 		return err
 	})
 	applyWithRetries(t, n, fmt.Sprintf(`kind: outgoing
@@ -88,7 +98,7 @@ spec: {method: POST, path: /publish, service: t.publish}
 func applyWithRetries(t *testing.T, n *nodetest.Node, yaml string) {
 	t.Helper()
 	nodetest.Eventually(t, func() error {
-		_, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "test.yaml", Text: yaml}}})
+		_, err := n.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "test.yaml", Text: yaml}}}))
 		return err
 	})
 }
@@ -113,7 +123,7 @@ func (p *partner) await(t *testing.T, channel string, n int) (first []report) {
 	return first
 }
 
-func awaitSubscription(t *testing.T, n *nodetest.Node, channel string, ok func(client.Subscription) bool) {
+func awaitSubscription(t *testing.T, n *nodetest.Node, channel string, ok func(topicapi.Subscription) bool) {
 	t.Helper()
 	nodetest.Eventually(t, func() error {
 		s, err := subscription(t.Context(), n.API, channel)
@@ -129,14 +139,14 @@ func resendOne(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	var id string
 	nodetest.Eventually(t, func() error {
-		page, err := n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
+		page, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true})
 		if err != nil || len(page.Items) != 1 {
 			return fmt.Errorf("the unresolved messages are %+v, %w; want one", page.Items, err)
 		}
 		id = page.Items[0].ID
 		return nil
 	})
-	if out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{id}}); err != nil || len(out.Items) != 1 || out.Items[0].Outcome != "done" {
+	if out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{id}})); err != nil || len(out.Items) != 1 || out.Items[0].Outcome != "done" {
 		t.Fatalf("the resend returned %+v, %v", out, err)
 	}
 }
@@ -163,7 +173,7 @@ func TestPublishFromService(t *testing.T) {
 	if got.CID != first.Header.Get("X-Correlation-Id") || !strings.Contains(got.Traceparent, traceID) {
 		t.Errorf("the subscriber has the correlation ID %s and the trace %s, want the publisher's", got.CID, got.Traceparent)
 	}
-	awaitSubscription(t, n, "shipping", func(s client.Subscription) bool { return s.State == "disabled" && s.Depth == 1 })
+	awaitSubscription(t, n, "shipping", func(s topicapi.Subscription) bool { return s.State == "disabled" && s.Depth == 1 })
 	n.Apply(fmt.Sprintf(shipping, true))
 	p.await(t, "shipping", 1)
 
@@ -185,7 +195,7 @@ name: bob
 spec: {type: basic, username: bob, password: other-password}
 ---
 `+fmt.Sprintf(hook, "async: true, attempts: 2, backoff: 10ms"))
-	post := func(user, body string, want int, headers ...string) (out client.Published) {
+	post := func(user, body string, want int, headers ...string) (out topicapi.Published) {
 		t.Helper()
 		auth := &http.Request{Header: http.Header{}}
 		auth.SetBasicAuth(user, map[string]string{"ann": "first-password", "bob": "other-password"}[user])
@@ -200,7 +210,7 @@ spec: {type: basic, username: bob, password: other-password}
 	post("ann", `{"n":"one"}`, 400)
 	first := post("ann", "n=1", 202, "Content-Type", "application/x-www-form-urlencoded", "Idempotency-Key", "k", "Cookie", "session=1", "X-Event", "paid", "Traceparent", traceparent)
 	repeated, other := post("ann", `{"n":1}`, 202, "Idempotency-Key", `"k"`), post("bob", `{"n":2}`, 202, "Idempotency-Key", "k")
-	if first.Duplicate || repeated != (client.Published{ID: first.ID, Duplicate: true}) || other.Duplicate || other.ID == first.ID {
+	if first.Duplicate || repeated != (topicapi.Published{ID: first.ID, Duplicate: true}) || other.Duplicate || other.ID == first.ID {
 		t.Errorf("got %+v, then %+v, and for another caller %+v", first, repeated, other)
 	}
 	post("ann", `{"n":9}`, 422, "Idempotency-Key", "k")
@@ -220,7 +230,7 @@ spec: {type: basic, username: bob, password: other-password}
 
 	p.failing.Store(true)
 	failed := post("ann", `{"n":3}`, 202, "X-Event", "paid")
-	awaitSubscription(t, n, "hook", func(s client.Subscription) bool { return s.DeadLetters == 1 && s.Depth == 0 })
+	awaitSubscription(t, n, "hook", func(s topicapi.Subscription) bool { return s.DeadLetters == 1 && s.Depth == 0 })
 	p.failing.Store(false)
 	resendOne(t, n)
 	check(p.await(t, "hook", 3)[2], failed.ID)
@@ -229,7 +239,7 @@ spec: {type: basic, username: bob, password: other-password}
 	n.Apply(fmt.Sprintf(hook, "async: true, backoff: 1h, topic: {max_messages: 1}"))
 	post("ann", `{"n":4}`, 202)
 	post("ann", `{"n":5}`, 503)
-	channel, err := n.API.Definition(t.Context(), "channel", "hook")
+	channel, err := n.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "hook"})
 	if err == nil { // only a change of the channel itself can orphan its backlog
 		channel.Spec = []byte(`{"method": "POST", "path": "/hook/{shop}", "service": "t.hook", "security": ["ann", "bob"]}`)
 		_, err = n.API.UpdateDefinition(t.Context(), channel, "")
@@ -238,7 +248,7 @@ spec: {type: basic, username: bob, password: other-password}
 		t.Fatal(err)
 	}
 	nodetest.Eventually(t, func() error {
-		if problems, err := n.API.Problems(t.Context()); !strings.Contains(fmt.Sprint(problems), "no longer asynchronous") {
+		if problems, err := n.API.List(t.Context(), statusapi.ListProblems, wire.None{}); !strings.Contains(fmt.Sprint(problems), "no longer asynchronous") {
 			return fmt.Errorf("the problems are %+v, %w", problems, err)
 		}
 		return nil
@@ -253,11 +263,11 @@ func replicated(t *testing.T, network string, o nodetest.Options) []*nodetest.No
 	t.Helper()
 	o.Settings = map[string]string{"odb": "replicated", "network": network}
 	first := nodetest.Start(t, o)
-	token := first.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	token := first.JoinToken(joinapi.CreateJoinToken{Uses: 2}).Token
 	nodes := []*nodetest.Node{first, nodetest.Join(t, "second", token), nodetest.Join(t, "third", token)}
 	for _, n := range nodes {
 		nodetest.Eventually(t, func() error {
-			g, err := n.API.ODBGroup(t.Context())
+			g, err := n.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 			if err == nil && (!g.Majority || g.Spare != 1 || len(g.Members) != 3) {
 				err = fmt.Errorf("%s sees %+v", n.Name, g)
 			}
@@ -279,18 +289,18 @@ func TestReplicatedRestartAndResend(t *testing.T) {
 	p := deployServices(t, nodes[0], fmt.Sprintf(billing, 1))
 	p.failing.Store(true)
 	publish := func(i int) {
-		in := client.Publish{Body: fmt.Appendf(nil, `{"n":%d}`, i), ID: fmt.Sprint(i), Key: fmt.Sprint(i % 4)}
+		in := topicapi.Publish{Body: fmt.Appendf(nil, `{"n":%d}`, i), ID: fmt.Sprint(i), Key: fmt.Sprint(i % 4)}
 		nodetest.Eventually(t, func() error {
-			_, err := nodes[i%3].API.Publish(t.Context(), "orders", in)
+			_, err := nodes[i%3].API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("orders", in))
 			return err
 		})
 	}
 	publish(0)
-	awaitSubscription(t, nodes[1], "billing", func(s client.Subscription) bool { return s.DeadLetters == 1 && s.Depth == 0 })
+	awaitSubscription(t, nodes[1], "billing", func(s topicapi.Subscription) bool { return s.DeadLetters == 1 && s.Depth == 0 })
 	applyWithRetries(t, nodes[0], fmt.Sprintf(billing, 1000))
 	nodetest.Eventually(t, func() error {
-		all, err := nodes[0].API.Nodes(t.Context())
-		if slices.ContainsFunc(all, func(n client.Node) bool { return n.Revision != nodes[0].Health().Revision }) {
+		all, err := nodes[0].API.List(t.Context(), statusapi.ListNodes, wire.None{})
+		if slices.ContainsFunc(all, func(n nodeapi.Node) bool { return n.Revision != nodes[0].Health().Revision }) {
 			return fmt.Errorf("the nodes are %+v", all)
 		}
 		return err
@@ -318,5 +328,5 @@ func TestReplicatedRestartAndResend(t *testing.T) {
 	}
 	resendOne(t, nodes[2])
 	p.await(t, "billing", 3*each+1)
-	awaitSubscription(t, nodes[0], "billing", func(s client.Subscription) bool { return s.DeadLetters == 0 && s.Depth == 0 })
+	awaitSubscription(t, nodes[0], "billing", func(s topicapi.Subscription) bool { return s.DeadLetters == 0 && s.Depth == 0 })
 }

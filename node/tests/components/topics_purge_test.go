@@ -5,9 +5,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 func TestPurgedMessageIsResolved(t *testing.T) {
@@ -17,9 +18,9 @@ func TestPurgedMessageIsResolved(t *testing.T) {
 	const channel = "kind: channel\nname: billing\nspec: {transport: topic, topic: {name: orders}, service: t.forward, attempts: 20}\n"
 	deployServices(t, n, channel).failing.Store(true)
 	publishOrder(t, n, "a")
-	awaitState := func(want string) (found client.Message) {
+	awaitState := func(want string) (found messageapi.Message) {
 		nodetest.Eventually(t, func() error {
-			page, err := n.API.Messages(t.Context(), client.MessageQuery{Channel: "billing"})
+			page, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: "billing"})
 			if err != nil || len(page.Items) != 1 || page.Items[0].State != want {
 				return fmt.Errorf("got %+v and %v, want one message that is %s", page.Items, err, want) //nolint:errorlint // err can be nil
 			}
@@ -28,15 +29,15 @@ func TestPurgedMessageIsResolved(t *testing.T) {
 		})
 		return found
 	}
-	awaitState(client.MessageRetrying)
+	awaitState(messageapi.MessageRetrying)
 	s, err := subscription(t.Context(), n.API, "billing")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if purged, err := n.API.PurgeSubscription(t.Context(), s.ID); err != nil || purged.Messages != 1 {
+	if purged, err := n.API.Call(t.Context(), topicapi.PurgeSubscription, topicapi.PurgeSubscriptionInput{ID: s.ID}); err != nil || purged.Messages != 1 {
 		t.Fatalf("purged %+v, %v", purged, err)
 	}
-	if r := awaitState(client.MessageResolved).Resolution; r.How != base.ResolvedByPurge || r.By == "" {
+	if r := awaitState(messageapi.MessageResolved).Resolution; r.How != base.ResolvedByPurge || r.By == "" {
 		t.Errorf("the resolution is %+v", r)
 	}
 }

@@ -18,9 +18,13 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 const getPath = "/pubsub/messages/get"
@@ -144,7 +148,7 @@ func TestPublishAndPull(t *testing.T) {
 	s.want("bob", "GET "+getPath+"?max_messages=1", "", 200, `"data":12345678901234567890`)
 	s.pull(`{"max_messages":1e9}`, `7`, `6`)
 
-	if _, err := s.API.Publish(t.Context(), "orders.new", client.Publish{Body: []byte(`"native"`)}); err != nil {
+	if _, err := s.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("orders.new", topicapi.Publish{Body: []byte(`"native"`)})); err != nil {
 		t.Fatal(err)
 	}
 	s.pull("", `"native"`)
@@ -224,7 +228,7 @@ func TestSubscriptions(t *testing.T) {
 	s.publish("orders.new", "6")
 	s.want("ann", "/pubsub/unsubscribe/topic/orders.new", "", 200, `"is_ok":true`) // not bob's
 	s.want("bob", "/pubsub/unsubscribe/topic/orders.paid", "", 200, `"is_ok":true`)
-	list, err := s.API.Subscriptions(t.Context())
+	list, err := s.API.List(t.Context(), topicapi.ListSubscriptions, wire.None{})
 	if err != nil || len(list) != 1 || list[0].Channel != "pubsub/bob/orders.new" || list[0].Depth != 1 {
 		t.Errorf("the subscriptions are %+v, %v", list, err)
 	}
@@ -259,7 +263,7 @@ func TestVersion3(t *testing.T) {
 	s.want("ann", "/zato/pubsub/topic/%2Fshop/new", `{"data":{"n":2}}`, 200, "msg_id")
 	s.publish("orders.new", "1")
 	// The name that a channel would use for /shop/new is another topic for clients.
-	if _, err := s.API.Publish(t.Context(), "shop-new", client.Publish{Body: []byte("1")}); err == nil {
+	if _, err := s.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("shop-new", topicapi.Publish{Body: []byte("1")})); err == nil {
 		t.Error("shop-new has a subscription")
 	}
 	s.want("bob", "GET "+topic, "", 405, "PATCH")
@@ -301,7 +305,7 @@ func TestPushAndResend(t *testing.T) {
 	s.pull("", `{"n":1}`)
 	var id string
 	nodetest.Eventually(t, func() error {
-		found, err := s.API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
+		found, err := s.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true})
 		if err != nil || len(found.Items) != 1 || len(received) != 2 {
 			return fmt.Errorf("after %d attempts, the unresolved messages are %+v, %w", len(received), found.Items, err)
 		}
@@ -309,7 +313,7 @@ func TestPushAndResend(t *testing.T) {
 		return nil
 	})
 	accepts.Store(true)
-	if out, err := s.API.Resend(t.Context(), client.Resend{IDs: []string{id}}); err != nil || out.Items[0].Outcome != "done" {
+	if out, err := s.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{id}})); err != nil || out.Items[0].Outcome != "done" {
 		t.Fatalf("the resend returned %+v, %v", out, err)
 	}
 	first := <-received
@@ -371,12 +375,12 @@ func TestReplicatedNodes(t *testing.T) {
 	testkit.Sequential(t)
 	t.Parallel()
 	first := start(t, nodetest.Options{Deaf: true, Settings: map[string]string{"odb": "replicated", "network": "bench"}})
-	token := first.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	token := first.JoinToken(joinapi.CreateJoinToken{Uses: 2}).Token
 	nodes := []site{first, {nodetest.Join(t, "second", token)}, {nodetest.Join(t, "third", token)}}
 	ready := func() {
 		for _, n := range nodes {
 			nodetest.Eventually(t, func() error {
-				g, err := n.API.ODBGroup(t.Context())
+				g, err := n.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 				if a := n.Do("POST", "/pubsub/unsubscribe/topic/none", "", login("bob")...); err == nil && (!g.Majority || g.Spare != 1 || a.Status != 200) {
 					err = fmt.Errorf("%s sees %+v and responds %+v", n.Name, g, a)
 				}

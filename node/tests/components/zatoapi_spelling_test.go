@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 func TestPermissionsApplyToTheReceivingTopic(t *testing.T) {
@@ -39,7 +41,7 @@ func TestPermissionsApplyToTheReceivingTopic(t *testing.T) {
 		s.want("ann", v3+topic, `{"data":"allowed"}`, 200, "msg_id")
 	}
 	want["/stock/pull-only"] = 1
-	subscriptions, err := s.API.Subscriptions(t.Context())
+	subscriptions, err := s.API.List(t.Context(), topicapi.ListSubscriptions, wire.None{})
 	got := map[string]int64{}
 	for _, subscription := range subscriptions {
 		got[subscription.Topic] = subscription.Depth

@@ -17,12 +17,14 @@ import (
 	"signalbox.internal/build/ownnet"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/acme/acmetest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/acmeapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -37,7 +39,7 @@ func automaticCertificate(t *testing.T, ca *acmetest.CA) map[string]any {
 func awaitRenewal(t *testing.T, c *client.Client, holds func(acmeapi.Renewal) bool) (r acmeapi.Renewal) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		list, err := client.Call(t.Context(), c, acmeapi.ListRenewals, wire.None{})
+		list, err := c.Call(t.Context(), acmeapi.ListRenewals, wire.None{})
 		if err != nil || len(list.Items) != 1 || !holds(list.Items[0]) {
 			return fmt.Errorf("the renewals are %s (%w)", kittest.JSON(t, list), err)
 		}
@@ -60,10 +62,10 @@ func pingSecurely(ca *acmetest.CA, traffic string) (string, error) {
 	return response.TLS.PeerCertificates[0].SerialNumber.Text(16), nil
 }
 
-func certificateFindings(t *testing.T, c *client.Client) (status api.Status, findings []api.Finding) {
+func certificateFindings(t *testing.T, c *client.Client) (status statusapi.Status, findings []healthapi.Finding) {
 	t.Helper()
-	status = kittest.Must(c.Status(t.Context()))(t)
-	return status, slices.DeleteFunc(status.Health.Findings, func(f api.Finding) bool { return f.Kind != "certificate" })
+	status = kittest.Must(c.Call(t.Context(), statusapi.GetStatus, wire.None{}))(t)
+	return status, slices.DeleteFunc(status.Health.Findings, func(f healthapi.Finding) bool { return f.Kind != "certificate" })
 }
 
 // The CA reaches only a node that does not order, so that node must learn of each challenge in time.
@@ -75,10 +77,10 @@ func TestAutomaticCertificate(t *testing.T) {
 	router := acmetest.StartRouter(t)
 	ca := acmetest.Start(t, acmetest.Config{Lifetime: time.Hour, HTTPPort: router.Port, TLSPort: router.Port})
 	first := nodetest.Start(t, nodetest.Options{})
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	kittest.AwaitMembers(t, first, second)
 	ca.Inject(func(w http.ResponseWriter, r *http.Request, pebble http.Handler) {
-		if list, err := client.Call(r.Context(), first.API, acmeapi.ListRenewals, wire.None{}); err == nil && len(list.Items) == 1 {
+		if list, err := first.API.Call(r.Context(), acmeapi.ListRenewals, wire.None{}); err == nil && len(list.Items) == 1 {
 			idle := map[bool]*nodetest.Node{true: first, false: second}[list.Items[0].Node == "second"]
 			router.Route(strings.TrimPrefix(idle.Traffic, "http://"))
 		}
@@ -89,7 +91,7 @@ func TestAutomaticCertificate(t *testing.T) {
 	issued := awaitRenewal(t, first.API, isActive).Certificate.Serial
 	before, _ := certificateFindings(t, first.API)
 	renew := func() {
-		kittest.Must(client.Call(t.Context(), first.API, acmeapi.RenewCertificate, acmeapi.RenewCertificateInput{Name: "shop"}))(t)
+		kittest.Must(first.API.Call(t.Context(), acmeapi.RenewCertificate, acmeapi.RenewCertificateInput{Name: "shop"}))(t)
 	}
 	renew()
 	renewed := awaitRenewal(t, first.API, func(r acmeapi.Renewal) bool { return isActive(r) && r.Certificate.Serial != issued })

@@ -16,10 +16,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
 )
 
 // caseSender has what is needed to reach the integration's source.
@@ -82,9 +83,9 @@ func (c *caseSite) startJob(run caseRun) caseOutcome {
 			payload = json.RawMessage(kittest.JSON(c.t, string(payload)))
 		}
 	}
-	started, err := c.API.RunJob(c.t.Context(), c.name, payload)
+	started, err := c.API.Call(c.t.Context(), jobapi.RunJobOp, wire.WithNameAndBody(c.name, jobapi.RunJob{Payload: payload}))
 	c.must(err)
-	return c.awaitJob(run, func(r client.Run) bool { return r.ID == started.ID })
+	return c.awaitJob(run, func(r jobapi.Run) bool { return r.ID == started.ID })
 }
 
 func (c *caseSite) dropFile(run caseRun, name, content string) caseOutcome {

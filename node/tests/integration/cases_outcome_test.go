@@ -7,9 +7,11 @@ import (
 	"slices"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // stateWaiting is that of a run whose failed attempt is retried later.
@@ -58,19 +60,19 @@ func (c *caseSite) outcomeOfCall(response string) caseOutcome {
 }
 
 // failedMessages returns the unresolved messages other than rejected records, newest first.
-func (c *caseSite) failedMessages() []client.Message {
-	query := client.MessageQuery{Service: c.name + ".run", Unresolved: true}
+func (c *caseSite) failedMessages() []messageapi.Message {
+	query := messageapi.MessageQuery{Service: c.name + ".run", Unresolved: true}
 	if c.sender.channel != nil { // it can fail a message without calling the service
 		query.Service, query.Channel = "", c.name
 	}
-	page := kittest.Must(c.API.Messages(c.t.Context(), query))(c.t)
-	return slices.DeleteFunc(page.Items, func(m client.Message) bool { return m.Code == "record_rejected" })
+	page := kittest.Must(c.API.Call(c.t.Context(), messageapi.ListMessages, query))(c.t)
+	return slices.DeleteFunc(page.Items, func(m messageapi.Message) bool { return m.Code == "record_rejected" })
 }
 
 // awaitMessage waits until a channel has processed a message, or has given up on it.
 func (c *caseSite) awaitMessage(run caseRun) (outcome caseOutcome) {
 	testkit.Succeeds(c.t, func() error {
-		failed := slices.DeleteFunc(c.failedMessages(), func(m client.Message) bool { return c.seen[m.ID] })
+		failed := slices.DeleteFunc(c.failedMessages(), func(m messageapi.Message) bool { return c.seen[m.ID] })
 		switch attempt, _ := c.newAttempt(); {
 		case attempt.State == integrationapi.RunDone:
 			outcome = c.conclude("", "")
@@ -90,9 +92,9 @@ func (c *caseSite) awaitMessage(run caseRun) (outcome caseOutcome) {
 	return outcome
 }
 
-func (c *caseSite) awaitJob(run caseRun, isStarted func(client.Run) bool) (outcome caseOutcome) {
+func (c *caseSite) awaitJob(run caseRun, isStarted func(jobapi.Run) bool) (outcome caseOutcome) {
 	testkit.Succeeds(c.t, func() error {
-		runs := kittest.Must(c.API.Runs(c.t.Context(), client.RunQuery{Job: c.name}))(c.t).Items
+		runs := kittest.Must(c.API.Call(c.t.Context(), jobapi.ListRuns, jobapi.ListRunsInput{Job: c.name}))(c.t).Items
 		i := slices.IndexFunc(runs, isStarted)
 		switch attempt, _ := c.newAttempt(); {
 		case i >= 0 && slices.Contains([]string{"done", "failed", "timed_out", "unknown", "skipped"}, runs[i].State):
@@ -114,17 +116,17 @@ func (c *caseSite) act(run caseRun) caseOutcome {
 	var state, failure string
 	switch run.Action {
 	case "confirm":
-		confirmed := kittest.Must(client.Call(c.t.Context(), c.API, integrationapi.ConfirmRemoval, c.removalDecision()))(c.t)
+		confirmed := kittest.Must(c.API.Call(c.t.Context(), integrationapi.ConfirmRemoval, c.removalDecision()))(c.t)
 		state, failure = confirmed.Outcome, confirmed.Error
 	case "decline":
-		kittest.Must(client.Call(c.t.Context(), c.API, integrationapi.DeclineRemoval, c.removalDecision()))(c.t)
+		kittest.Must(c.API.Call(c.t.Context(), integrationapi.DeclineRemoval, c.removalDecision()))(c.t)
 		state = integrationapi.RunDone
 	case "resend":
-		request := client.Resend{IDs: []string{c.messageToResend(run.Line)}, Key: rand.Text()}
+		request := messageapi.Resend{IDs: []string{c.messageToResend(run.Line)}, Key: rand.Text()}
 		if run.Input != nil {
 			request.Input = new(c.render(*run.Input))
 		}
-		resent := kittest.Must(c.API.Resend(c.t.Context(), request))(c.t).Items[0]
+		resent := kittest.Must(c.API.Call(c.t.Context(), messageapi.ResendMessages, wire.WithBody(request)))(c.t).Items[0]
 		state, failure = resent.Outcome, resent.Error
 	default:
 		c.t.Fatalf("%s: the action %q is unknown", c.step, run.Action)
@@ -142,7 +144,7 @@ func (c *caseSite) act(run caseRun) caseOutcome {
 func (c *caseSite) awaitFailure() (id string) {
 	testkit.Succeeds(c.t, func() error {
 		failed := c.failedMessages()
-		i := slices.IndexFunc(failed, func(m client.Message) bool { return m.CID == c.failure })
+		i := slices.IndexFunc(failed, func(m messageapi.Message) bool { return m.CID == c.failure })
 		if i < 0 {
 			return fmt.Errorf("%s: got the unresolved messages %+v; want that of the last failed run", c.step, failed)
 		}

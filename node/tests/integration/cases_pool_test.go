@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
@@ -54,8 +53,8 @@ func (p *casePool) lendNode(s *site) {
 	s.Node, s.admin = lent.Node, lent.admin
 	s.T = s.t
 	s.t.Cleanup(func() {
-		request := wire.NameAndBody[integrationapi.DeleteRequest]{Name: s.name, Body: integrationapi.DeleteRequest{Force: true}}
-		if _, err := client.Call(p.owner.Context(), s.API, integrationapi.DeleteIntegration, request); err != nil || s.t.Failed() {
+		request := wire.WithNameAndBody(s.name, integrationapi.DeleteRequest{Force: true})
+		if _, err := s.API.Call(p.owner.Context(), integrationapi.DeleteIntegration, request); err != nil || s.t.Failed() {
 			_ = s.Stop() // its integration could reach the partners of the next case
 			return
 		}

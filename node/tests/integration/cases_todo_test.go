@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
@@ -13,7 +12,7 @@ import (
 )
 
 func (c *caseSite) todoItems() []todoapi.TodoItem {
-	list := kittest.Must(client.Call(c.t.Context(), c.API, todoapi.ListTodoWithContent, wire.None{}))(c.t)
+	list := kittest.Must(c.API.Call(c.t.Context(), todoapi.ListTodoWithContent, wire.None{}))(c.t)
 	return slices.DeleteFunc(list.Items, func(item todoapi.TodoItem) bool { return item.Service != c.name+".run" && item.Subject != c.name })
 }
 
@@ -32,7 +31,7 @@ func (c *caseSite) awaitRemoval() (removal *integrationapi.Removal) {
 
 func (c *caseSite) removalDecision() wire.NameAndBody[integrationapi.RemovalDecision] {
 	c.awaitFailure()
-	return wire.NameAndBody[integrationapi.RemovalDecision]{Name: c.name, Body: integrationapi.RemovalDecision{ID: c.awaitRemoval().ID}}
+	return wire.WithNameAndBody(c.name, integrationapi.RemovalDecision{ID: c.awaitRemoval().ID})
 }
 
 func (c *caseSite) checkRemoval(want *caseRemoval) {

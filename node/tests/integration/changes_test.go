@@ -11,13 +11,14 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/keyapi"
 )
 
 // The parts of testdata/changes.yaml.
@@ -78,13 +79,13 @@ func (s *site) passes(partner *changesAPI, rows, want string) {
 
 func (s *site) remembered() int {
 	s.t.Helper()
-	return kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.ShowIntegrationMemory, wire.Name{Name: s.name}))(s.t).Keys
+	return kittest.Must(s.API.Call(s.t.Context(), integrationapi.ShowIntegrationMemory, wire.Name{Name: s.name}))(s.t).Keys
 }
 
 func (s *site) forgetKeys(n *nodetest.Node, key ...string) int {
 	s.t.Helper()
-	in := wire.NameAndBody[integrationapi.ForgetRequest]{Name: s.name, Body: integrationapi.ForgetRequest{All: len(key) == 0, Key: key}}
-	return kittest.Must(client.Call(s.t.Context(), n.API, integrationapi.ForgetIntegrationKeys, in))(s.t).Keys
+	in := wire.WithNameAndBody(s.name, integrationapi.ForgetRequest{All: len(key) == 0, Key: key})
+	return kittest.Must(n.API.Call(s.t.Context(), integrationapi.ForgetIntegrationKeys, in))(s.t).Keys
 }
 
 func TestChanges(t *testing.T) {
@@ -116,21 +117,21 @@ func changesAfterRejections(s *site) {
 // saveEdited saves an edit of the integration, and returns the notice of its dry run.
 func (s *site) saveEdited(forget bool, edit func(*model.Model)) string {
 	s.t.Helper()
-	opened := kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.OpenIntegration, wire.Name{Name: s.name}))(s.t)
+	opened := kittest.Must(s.API.Call(s.t.Context(), integrationapi.OpenIntegration, wire.Name{Name: s.name}))(s.t)
 	edit(&opened.Model)
-	in := wire.Body[integrationapi.SaveRequest]{Body: integrationapi.SaveRequest{Model: opened.Model, Base: opened.Base, DryRun: true, Forget: forget}}
-	planned := kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.SaveIntegration, in))(s.t)
+	in := wire.WithBody(integrationapi.SaveRequest{Model: opened.Model, Base: opened.Base, DryRun: true, Forget: forget})
+	planned := kittest.Must(s.API.Call(s.t.Context(), integrationapi.SaveIntegration, in))(s.t)
 	in.Body.DryRun = false
-	kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.SaveIntegration, in))(s.t)
+	kittest.Must(s.API.Call(s.t.Context(), integrationapi.SaveIntegration, in))(s.t)
 	return fmt.Sprint(planned.Memory)
 }
 
 func changesAfterEdits(s *site) {
 	partner := s.deployChanges("changes-edited")
 	s.passes(partner, "A=1", "A=1")
-	opened := kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.OpenIntegration, wire.Name{Name: s.name}))(s.t)
+	opened := kittest.Must(s.API.Call(s.t.Context(), integrationapi.OpenIntegration, wire.Name{Name: s.name}))(s.t)
 	request := integrationapi.PreviewRequest{Model: opened.Model, Sample: &integrationapi.Sample{Content: []byte("sku;qty\nA;1\nA;1\nB;1\n")}}
-	preview := kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.PreviewIntegration, wire.Body[integrationapi.PreviewRequest]{Body: request}))(s.t)
+	preview := kittest.Must(s.API.Call(s.t.Context(), integrationapi.PreviewIntegration, wire.WithBody(request)))(s.t)
 	s.equal("preview and keys", []int{preview.Data.Steps[0].Count, preview.Data.Counts.Skipped, s.remembered()}, "[2 1 1]")
 
 	s.equal("notice", s.saveEdited(false, func(m *model.Model) { m.Targets[0].HTTP.Path = "/a" }), "&{1 outdated}")
@@ -144,8 +145,8 @@ func changesAfterEdits(s *site) {
 func changesThroughLifeCycle(s *site) {
 	ctx, partner := s.t.Context(), s.deployChanges("changes-kept")
 	s.passes(partner, "A=1 B=1", "A=1 B=1")
-	for rotation := (client.Rotation{}); !rotation.Finished; {
-		rotation = kittest.Must(s.API.RotateKeys(ctx, client.RotateKeys{Key: rotation.Key}))(s.t)
+	for rotation := (keyapi.Rotation{}); !rotation.Finished; {
+		rotation = kittest.Must(s.API.Call(ctx, keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{Key: rotation.Key})))(s.t)
 	}
 	restored, _ := s.restoredCopy(recovery.RestoreConfig{Paused: true})
 	restored.name = s.name
@@ -153,14 +154,14 @@ func changesThroughLifeCycle(s *site) {
 
 	s.saveEdited(false, func(m *model.Model) { m.Service = "changes-renamed.run" })
 	s.passes(partner, "A=1 B=2", "B=2")
-	s.must(s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{}, new(integrationapi.Deletion)))
+	s.must(s.API.Do(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody(s.name, integrationapi.DeleteRequest{})))
 	s.passes(s.deployChanges("changes-kept"), "A=1 B=2", "A=1 B=2")
 }
 
 func TestChangesOnTwoNodes(t *testing.T) {
 	t.Parallel()
 	s := newSiteWith(t, nodetest.Options{Settings: map[string]string{"odb": "replicated"}})
-	other := nodetest.Join(t, "second", s.JoinToken(client.CreateJoinToken{}).Token)
+	other := nodetest.Join(t, "second", s.JoinToken(joinapi.CreateJoinToken{}).Token)
 	partner := s.deployChanges("crossing", append(stockFrom("channel: {path: /crossing, method: POST}"), changedStep, crossing)...)
 	s.becomes("the other node has the channel", "200", func() (any, error) {
 		return other.Do(http.MethodPost, "/crossing", `{"sku":"A","qty":1}`, "Content-Type", "application/json").Status, nil

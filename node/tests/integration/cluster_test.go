@@ -10,12 +10,18 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/platform/pgp/pgptest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 const directChannel = "channel: {method: POST, path: /direct}"
@@ -31,7 +37,7 @@ func (s *site) responds(what string, status int, nodes ...*nodetest.Node) {
 }
 
 // promotion returns the promotion of the integration "direct", after replacing pairs of text in its model.
-func (s *site) promotion(replacements ...string) client.MergeRequest {
+func (s *site) promotion(replacements ...string) promotionapi.MergeRequest {
 	s.t.Helper()
 	replacer := strings.NewReplacer(append(replacements, "NAME", "direct", "TRIGGER", directChannel)...)
 	m, err := generate.Parse([]byte(replacer.Replace(s.read("testdata", "managed.yaml"))))
@@ -40,10 +46,10 @@ func (s *site) promotion(replacements ...string) client.MergeRequest {
 	for path, text := range generate.Generate(m).Files {
 		files[path] = []byte(text)
 	}
-	return client.MergeRequest{
-		Source: api.ProjectSource{ID: "staging"}, Answers: api.MergeAnswers{Take: []string{"all"}},
-		Packages:  []client.Package{client.NewPackage(m.Name, files)},
-		Documents: []client.Document{{Name: "direct.yaml", Text: "{kind: channel, name: direct, spec: {method: POST, path: /direct, body: json, service: direct.run}}"}},
+	return promotionapi.MergeRequest{
+		Source: projectapi.ProjectSource{ID: "staging"}, Answers: promotionapi.MergeAnswers{Take: []string{"all"}},
+		Packages:  []api.Package{api.NewPackage(m.Name, files)},
+		Documents: []projectapi.Document{{Name: "direct.yaml", Text: "{kind: channel, name: direct, spec: {method: POST, path: /direct, body: json, service: direct.run}}"}},
 	}
 }
 
@@ -53,11 +59,11 @@ func TestIntegrationsOnTwoNodes(t *testing.T) {
 	server := testservers.Postgres(t)
 	settings := map[string]string{"odb": fmt.Sprintf("postgres://%s@%s/%s?sslmode=disable", url.UserPassword(server.User, server.Password), server.Address(), server.Database)}
 	s := newSiteWith(t, nodetest.Options{Settings: settings})
-	other := nodetest.Join(t, "second", s.JoinToken(client.CreateJoinToken{}).Token)
+	other := nodetest.Join(t, "second", s.JoinToken(joinapi.CreateJoinToken{}).Token)
 	s.sub("drained job", drainJob)
 	s.sub("pause", func(s *site) { pauseEverywhere(s, other) })
 
-	s.must(s.API.PauseIntegration(t.Context(), "direct"))
+	s.must(s.API.Do(t.Context(), integrationapi.PauseIntegration, wire.Name{Name: "direct"}))
 	s.must(other.Stop())
 	s.must(s.Stop())
 	server.Stop()
@@ -72,17 +78,16 @@ func pauseEverywhere(s *site, other *nodetest.Node) {
 	ctx := s.t.Context()
 	s.deployManaged("direct", directChannel)
 	s.responds("deployed", http.StatusOK, s.Node, other)
-	s.must(s.API.PauseIntegration(ctx, s.name))
+	s.must(s.API.Do(ctx, integrationapi.PauseIntegration, wire.Name{Name: s.name}))
 	s.responds("paused", http.StatusServiceUnavailable, s.Node, other)
 
-	_, err := s.API.Merge(ctx, s.promotion("name: copy", "name: promoted"))
+	_, err := s.API.Call(ctx, promotionapi.MergeOp, wire.WithBody(s.promotion("name: copy", "name: promoted")))
 	s.must(err)
-	var opened integrationapi.Opened
-	s.must(s.API.OpenIntegration(ctx, s.name, &opened))
+	opened := kittest.Must(s.API.Call(ctx, integrationapi.OpenIntegration, wire.Name{Name: s.name}))(s.t)
 	s.equal("target and state", []any{opened.Model.Targets[0].Name, s.summary().State}, "[promoted paused]")
 	s.responds("promoted", http.StatusServiceUnavailable, s.Node, other)
 
-	s.must(s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{Force: true}, nil)) // the other node may not have reported the end of a run
+	s.must(s.API.Do(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody(s.name, integrationapi.DeleteRequest{Force: true}))) // the other node may not have reported the end of a run
 	s.deployManaged("direct", directChannel)
 	s.responds("recreated", http.StatusOK, s.Node, other)
 }
@@ -98,15 +103,15 @@ func drainJob(s *site) {
 		}
 		return 0
 	}, stockFrom(`job: {at: '2099-01-01 00:00', retries: 0, lost: leave, payload: [`+numbered(300, "{sku: A, qty: %d}", ",")+"]}")...)
-	latest := func() client.Run {
-		runs, err := s.API.Runs(ctx, client.RunQuery{Job: s.name})
+	latest := func() jobapi.Run {
+		runs, err := s.API.Call(ctx, jobapi.ListRuns, jobapi.ListRunsInput{Job: s.name})
 		s.must(err)
 		return runs.Items[0]
 	}
 	s.runJob()
 	testkit.Eventually(s.t, "the first request", started.Load)
 	first := latest().Node
-	_, err := s.API.SetRotation(ctx, first, "draining")
+	_, err := s.API.Call(ctx, nodeapi.SetRotationOp, wire.WithNameAndBody(first, nodeapi.SetRotation{Rotation: "draining"}))
 	s.must(err)
 	testkit.Eventually(s.t, "the run has moved", func() bool {
 		select {
@@ -119,7 +124,7 @@ func drainJob(s *site) {
 	close(proceed)
 	s.becomes("the job's run", "done", func() (any, error) { return latest().State, nil })
 	s.equal("accepted", partner, numbered(300, "A=%d", " "))
-	_, err = s.API.SetRotation(ctx, first, "online")
+	_, err = s.API.Call(ctx, nodeapi.SetRotationOp, wire.WithNameAndBody(first, nodeapi.SetRotation{Rotation: "online"}))
 	s.must(err)
 }
 
@@ -129,13 +134,13 @@ func TestPromotionFindsPGPKeys(t *testing.T) {
 	gpg.Generate("bank")
 	s.Apply(fmt.Sprintf("{kind: security, name: bank, spec: {type: pgp, pgp: {public_key: %q}}}", gpg.Public("bank")))
 	withKeys := []string{"format: json}", "format: json, pgp: {encrypt: bank, sign: own}}"}
-	merged, err := s.API.PlanMerge(t.Context(), s.promotion(withKeys...))
+	merged, err := s.API.Call(t.Context(), promotionapi.PlanMerge, wire.WithBody(s.promotion(withKeys...)))
 	s.must(err)
 	if got := merged.Packages[0].Warnings; len(got) != 1 || !strings.Contains(fmt.Sprint(got), `the PGP key "own" does not exist`) {
 		t.Errorf("got the warnings %+v; want one about the missing key", got)
 	}
 	s.deployManaged("direct", directChannel, withKeys...)
-	project, err := s.API.PartialProject(t.Context(), "channel/direct")
+	project, err := s.API.Call(t.Context(), projectapi.ExportProject, projectapi.ExportProjectInput{Definition: []string{"channel/direct"}})
 	s.must(err)
 	s.equal("the export has the key", strings.Contains(fmt.Sprint(project.Definitions), "{security bank "), true)
 }

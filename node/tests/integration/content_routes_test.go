@@ -7,11 +7,18 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/topicapi"
+	"signalbox.internal/node/wire/trialapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -40,7 +47,7 @@ func raw(text string) json.RawMessage { return json.RawMessage(text) }
 func (s *site) routes() (all []route) {
 	s.t.Helper()
 	var doc struct{ Paths map[string]map[string]route }
-	s.must(json.Unmarshal(kittest.Must(s.API.OpenAPI(s.t.Context()))(s.t), &doc))
+	s.must(json.Unmarshal(kittest.Must(s.API.Fetch(s.t.Context(), statusapi.OpenAPI, wire.None{}))(s.t), &doc))
 	for _, path := range slices.Sorted(maps.Keys(doc.Paths)) {
 		for method, r := range doc.Paths[path] {
 			r.method, r.path = strings.ToUpper(method), path
@@ -96,10 +103,12 @@ func (s *site) reads(w markedWork) map[string][]request {
 		"whyNot":          {{fill: "nightly", query: "at=1h"}},
 		"diff":            queries("from=1", ""),
 		"state":           queries("revision=1", ""),
-		"verifyRevision":  {{body: api.VerifyRequest{Revision: 2}}},
+		"verifyRevision":  {{body: promotionapi.VerifyRequest{Revision: 2}}},
 		"resendMessages": append(
-			bodies(w.messages, func(id string) api.Resend { return api.Resend{IDs: []string{id}, DryRun: true, Edit: true} }),
-			request{body: api.Resend{Query: &api.MessageQuery{Unresolved: true}, DryRun: true}}),
+			bodies(w.messages, func(id string) messageapi.Resend {
+				return messageapi.Resend{IDs: []string{id}, DryRun: true, Edit: true}
+			}),
+			request{body: messageapi.Resend{Query: &messageapi.MessageQuery{Unresolved: true}, DryRun: true}}),
 		"analyzeSample": bodies(w.samples, func(id string) integrationapi.AnalyzeRequest {
 			return integrationapi.AnalyzeRequest{Model: w.model, Sample: integrationapi.Sample{Message: id}}
 		}),
@@ -109,9 +118,9 @@ func (s *site) reads(w markedWork) map[string][]request {
 		"startRehearsal":  {{body: packageChange("marked", markedCode)}}, // it affects nothing, so it does not keep running
 		"showRehearsal":   fills(w.rehearsal),
 		"cancelRehearsal": fills(w.rehearsal), // it has finished
-		"tryPackage": bodies(s.unresolvedOf("accept"), func(id string) api.TrialRequest {
+		"tryPackage": bodies(s.unresolvedOf("accept"), func(id string) trialapi.TrialRequest {
 			code := strings.Replace(markedCode, "o.fail", "false", 1) // it returns its input
-			return api.TrialRequest{Package: client.NewPackage("marked", map[string][]byte{"index.ts": []byte(code)}), Message: id}
+			return trialapi.TrialRequest{Package: api.NewPackage("marked", map[string][]byte{"index.ts": []byte(code)}), Message: id}
 		}),
 	}
 	for fill, ids := range map[string]string{
@@ -131,7 +140,7 @@ func (s *site) reads(w markedWork) map[string][]request {
 }
 
 func (s *site) unresolvedOf(service string) (ids []string) {
-	for _, m := range kittest.Must(s.API.Messages(s.t.Context(), client.MessageQuery{Service: service, Unresolved: true}))(s.t).Items {
+	for _, m := range kittest.Must(s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Service: service, Unresolved: true}))(s.t).Items {
 		ids = append(ids, m.ID)
 	}
 	return ids
@@ -145,37 +154,37 @@ type action struct {
 
 // actions returns the requests that change work, in an order in which each finds some.
 func (s *site) actions(w markedWork) []action {
-	onRuns := func(in api.WorkflowAction) []request {
-		return bodies(markedRuns, func(id string) api.WorkflowAction {
-			in.Runs = []api.WorkflowRunRef{{Workflow: "order", ID: id}}
+	onRuns := func(in workflowapi.WorkflowAction) []request {
+		return bodies(markedRuns, func(id string) workflowapi.WorkflowAction {
+			in.Runs = []workflowapi.WorkflowRunRef{{Workflow: "order", ID: id}}
 			return in
 		})
 	}
-	subscription := kittest.Must(s.API.Subscriptions(s.t.Context()))(s.t)[0].ID
+	subscription := kittest.Must(s.API.List(s.t.Context(), topicapi.ListSubscriptions, wire.None{}))(s.t)[0].ID
 	empty := struct{}{}
 	return []action{
 		{"invoke", []request{{fill: "accept", body: empty}}},
 		{"sendMessage", []request{{fill: "accept", body: channelapi.ChannelMessage{Content: []byte("{}"), Headers: map[string]string{"Content-Type": "application/json"}}}}},
-		{"publish", []request{{fill: "queue", body: api.Publish{Body: []byte("{}")}}}},
+		{"publish", []request{{fill: "queue", body: topicapi.Publish{Body: []byte("{}")}}}},
 		{"runJob", []request{{fill: "nightly", body: empty}}},
 		{"pauseJob", []request{{fill: "nightly", body: empty}}},
 		{"resumeJob", fills("nightly")},
 		{"cancelRun", fills(w.jobRun)},
 		{"retryRun", []request{{fill: w.jobRun, body: empty}}},
 		{"dismissRun", []request{{fill: w.jobRun, body: empty}}},
-		{"resendMessages", []request{{body: api.Resend{Query: &api.MessageQuery{Unresolved: true}}}}},
-		{"settleOnce", bodies(w.outcomes[1:4], func(key string) api.OnceDecision { return api.OnceDecision{Key: key} })},
-		{"releaseOnce", bodies(w.outcomes, func(key string) api.OnceDecision { return api.OnceDecision{Key: key} })},
-		{"signalWorkflowRuns", onRuns(api.WorkflowAction{Signal: "other"})},
-		{"migrateWorkflowRuns", onRuns(api.WorkflowAction{})},
-		{"resumeWorkflowRuns", onRuns(api.WorkflowAction{})},
-		{"retryWorkflowRuns", onRuns(api.WorkflowAction{})},
-		{"settleWorkflowRuns", onRuns(api.WorkflowAction{Result: []byte("1")})},
-		{"extendWorkflowRuns", onRuns(api.WorkflowAction{Until: time.Now().Add(time.Hour)})},
-		{"rerunWorkflowRuns", onRuns(api.WorkflowAction{})},
-		{"cancelWorkflowRuns", onRuns(api.WorkflowAction{})},
-		{"closeWorkflowRuns", onRuns(api.WorkflowAction{Reason: "tested"})},
-		{"discardMessages", []request{{body: api.Discard{IDs: w.messages}}}},
+		{"resendMessages", []request{{body: messageapi.Resend{Query: &messageapi.MessageQuery{Unresolved: true}}}}},
+		{"settleOnce", bodies(w.outcomes[1:4], func(key string) outcomeapi.OnceDecision { return outcomeapi.OnceDecision{Key: key} })},
+		{"releaseOnce", bodies(w.outcomes, func(key string) outcomeapi.OnceDecision { return outcomeapi.OnceDecision{Key: key} })},
+		{"signalWorkflowRuns", onRuns(workflowapi.WorkflowAction{Signal: "other"})},
+		{"migrateWorkflowRuns", onRuns(workflowapi.WorkflowAction{})},
+		{"resumeWorkflowRuns", onRuns(workflowapi.WorkflowAction{})},
+		{"retryWorkflowRuns", onRuns(workflowapi.WorkflowAction{})},
+		{"settleWorkflowRuns", onRuns(workflowapi.WorkflowAction{Result: []byte("1")})},
+		{"extendWorkflowRuns", onRuns(workflowapi.WorkflowAction{Until: time.Now().Add(time.Hour)})},
+		{"rerunWorkflowRuns", onRuns(workflowapi.WorkflowAction{})},
+		{"cancelWorkflowRuns", onRuns(workflowapi.WorkflowAction{})},
+		{"closeWorkflowRuns", onRuns(workflowapi.WorkflowAction{Reason: "tested"})},
+		{"discardMessages", []request{{body: messageapi.Discard{IDs: w.messages}}}},
 		{"moveSubscription", []request{{fill: subscription, body: empty}}},
 		{"purgeSubscription", []request{{fill: subscription, body: empty}}},
 		{"runIntegration", fills("stock")},

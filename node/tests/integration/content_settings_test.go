@@ -7,9 +7,14 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,12 +27,12 @@ func TestJobRunsAreRedacted(t *testing.T) {
 		s.Apply("{kind: monitoring, name: monitoring, spec: {messages: {" + settings + "}}}")
 	}
 	run := func(payload string) string {
-		id := kittest.Must(s.API.RunJob(ctx, "nightly", []byte(payload)))(t).ID
-		testkit.Eventually(t, "the run is done", func() bool { return kittest.Must(s.API.Run(ctx, id))(t).State == "done" })
+		id := kittest.Must(s.API.Call(ctx, jobapi.RunJobOp, wire.WithNameAndBody("nightly", jobapi.RunJob{Payload: []byte(payload)})))(t).ID
+		testkit.Eventually(t, "the run is done", func() bool { return kittest.Must(s.API.Call(ctx, jobapi.ShowRun, wire.ID{ID: id}))(t).State == "done" })
 		return id
 	}
 	shown := func(id string) string {
-		r := kittest.Must(s.API.Run(ctx, id))(t)
+		r := kittest.Must(s.API.Call(ctx, jobapi.ShowRun, wire.ID{ID: id}))(t)
 		return fmt.Sprintf("%.30s|%.30s|%s", string(r.Payload), r.Output, r.Withheld)
 	}
 	const short = `{"iban":"DE02","n":1}`
@@ -44,7 +49,7 @@ func TestJobRunsAreRedacted(t *testing.T) {
 	setMessages("content: none")
 	s.equal("without content", shown(earlier), "||settings")
 	setMessages("")
-	s.equal("the stored output", kittest.Must(s.API.Run(ctx, later))(t).Output, "{}")
+	s.equal("the stored output", kittest.Must(s.API.Call(ctx, jobapi.ShowRun, wire.ID{ID: later}))(t).Output, "{}")
 }
 
 func TestOnlyAdminChangesTheReadRole(t *testing.T) {
@@ -62,11 +67,11 @@ func TestOnlyAdminChangesTheReadRole(t *testing.T) {
 			t.Errorf("%s with %+v: got %d %s, want %d", id, q, got, body, status)
 		}
 	}
-	documents := func(text string) []client.Document { return []client.Document{{Name: "a.yaml", Text: text}} }
+	documents := func(text string) []projectapi.Document { return []projectapi.Document{{Name: "a.yaml", Text: text}} }
 	const lowered = "{kind: monitoring, name: main, spec: {messages: {read_role: support}}}"
 	want(http.StatusForbidden, "createDefinition", request{fill: "monitoring", body: raw(`{"name": "main", "spec": {"messages": {"read_role": "support"}}}`)})
 
-	before := kittest.Must(s.API.Status(ctx))(t).Revision
+	before := kittest.Must(s.API.Call(ctx, statusapi.GetStatus, wire.None{}))(t).Revision
 	s.Apply("{kind: monitoring, name: main, spec: {messages: {read_role: admin}}}")
 	for _, denied := range []action{
 		{"putDefinition", []request{
@@ -74,13 +79,13 @@ func TestOnlyAdminChangesTheReadRole(t *testing.T) {
 			{fill: "monitoring/main", version: 1, body: raw(`{"spec": {}}`)},
 		}},
 		{"deleteDefinition", []request{{fill: "monitoring/main", version: 1}}},
-		{"plan", []request{{body: api.PlanRequest{Documents: documents(lowered)}}}},
+		{"plan", []request{{body: projectapi.PlanRequest{Documents: documents(lowered)}}}},
 		{"apply", []request{
-			{body: api.ApplyRequest{Documents: documents(lowered)}},
-			{body: api.ApplyRequest{Documents: documents("{kind: monitoring, name: other, spec: {}}"), Prune: true}},
+			{body: projectapi.ApplyRequest{Documents: documents(lowered)}},
+			{body: projectapi.ApplyRequest{Documents: documents("{kind: monitoring, name: other, spec: {}}"), Prune: true}},
 		}},
-		{"rollback", []request{{body: api.RollbackRequest{Revision: before}}, {body: api.RollbackRequest{Revision: before, DryRun: true}}}},
-		{"revert", []request{{body: api.RevertRequest{Revision: before + 1}}}},
+		{"rollback", []request{{body: revisionapi.RollbackRequest{Revision: before}}, {body: revisionapi.RollbackRequest{Revision: before, DryRun: true}}}},
+		{"revert", []request{{body: promotionapi.RevertRequest{Revision: before + 1}}}},
 	} {
 		for _, q := range denied.requests {
 			want(http.StatusForbidden, denied.id, q)
@@ -88,10 +93,10 @@ func TestOnlyAdminChangesTheReadRole(t *testing.T) {
 	}
 	want(http.StatusUnprocessableEntity, "putDefinition", request{fill: "monitoring/main", version: 1, body: raw(`{"spec": {"messages": {"read_role": {"var": "role"}}}}`)})
 	want(http.StatusOK, "putDefinition", request{fill: "monitoring/main", version: 1, body: raw(`{"spec": {"slow": "2s", "messages": {"read_role": "admin"}}}`)})
-	want(http.StatusOK, "renameDefinition", request{fill: "monitoring/main", version: 2, body: api.RenameDefinition{Name: "renamed"}})
+	want(http.StatusOK, "renameDefinition", request{fill: "monitoring/main", version: 2, body: definitionapi.RenameDefinition{Name: "renamed"}})
 
 	s.Apply("{kind: monitoring, name: renamed, spec: {}}")
 	want(http.StatusOK, "deleteDefinition", request{fill: "monitoring/renamed", version: 4})
-	promotion := api.MergeRequest{Documents: documents(lowered), Untracked: true, Select: []string{"monitoring/main"}, Answers: api.MergeAnswers{Take: []string{"monitoring/main"}}}
+	promotion := promotionapi.MergeRequest{Documents: documents(lowered), Untracked: true, Select: []string{"monitoring/main"}, Answers: promotionapi.MergeAnswers{Take: []string{"monitoring/main"}}}
 	want(http.StatusForbidden, "merge", request{body: promotion})
 }

@@ -20,9 +20,14 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
@@ -163,14 +168,14 @@ func (s *site) wantResendsCounted() {
 	s.Apply("{kind: channel, name: pay-redact, spec: {method: POST, path: /pay-redact, service: pay, messages: {redact: [iban]}}}")
 	s.Do(http.MethodPost, "/pay-redact", `{"no": 2, "iban": "DE02"}`, "Content-Type", "application/json")
 	testkit.Eventually(s.t, "the message is unresolved", func() bool {
-		page, err := s.API.Messages(ctx, client.MessageQuery{Channel: "pay-redact", Unresolved: true})
+		page, err := s.API.Call(ctx, messageapi.ListMessages, messageapi.MessageQuery{Channel: "pay-redact", Unresolved: true})
 		return err == nil && len(page.Items) == 1
 	})
 	testkit.Succeeds(s.t, func() error { // until its claim has expired
-		_, err := s.API.SettleOnce(ctx, client.OnceDecision{Key: "pay/2", Result: []byte("null")})
+		_, err := s.API.Call(ctx, outcomeapi.SettleOnce, wire.WithBody(outcomeapi.OnceDecision{Key: "pay/2", Result: []byte("null")}))
 		return err
 	})
-	entries := kittest.Must(s.API.Audit(ctx, client.AuditQuery{Action: "settleOnce", Subject: "once/pay/2", Outcome: odb.AuditDone}))(s.t)
+	entries := kittest.Must(s.API.Call(ctx, auditapi.ListAudit, auditapi.ListAuditInput{Action: "settleOnce", Subject: "once/pay/2", Outcome: odb.AuditDone}))(s.t)
 	kittest.WantText(s.t, kittest.JSON(s.t, entries), "resent 0 of 1")
 }
 
@@ -213,8 +218,8 @@ func (s *site) newCallers(readRole odb.Role) (all []caller) {
 	ctx := s.t.Context()
 	for _, role := range allRoles {
 		c := caller{site: s, account: fmt.Sprintf("%s-with-%s", role, readRole), role: role, readRole: readRole}
-		kittest.Must(s.API.CreateAccount(ctx, client.CreateAccount{Name: c.account, Role: role}))(s.t)
-		c.token = kittest.Must(s.API.CreateToken(ctx, client.CreateToken{Account: c.account, NoExpiry: true}))(s.t).Secret
+		kittest.Must(s.API.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: c.account, Role: role})))(s.t)
+		c.token = kittest.Must(s.API.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: c.account, NoExpiry: true})))(s.t).Secret
 		all = append(all, c)
 	}
 	return all
@@ -223,14 +228,14 @@ func (s *site) newCallers(readRole odb.Role) (all []caller) {
 // wantOutcomesAfterRotation checks that the unknown outcomes and results remain readable when the old key is deleted.
 func (s *site) wantOutcomesAfterRotation() {
 	ctx := s.t.Context()
-	var r client.Rotation
+	var r keyapi.Rotation
 	for !r.Finished {
-		r = kittest.Must(s.API.RotateKeys(ctx, client.RotateKeys{Key: r.Key}))(s.t)
+		r = kittest.Must(s.API.Call(ctx, keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{Key: r.Key})))(s.t)
 	}
-	if forgotten := kittest.Must(s.API.ForgetKeys(ctx, client.ForgetKeys{}))(s.t); !forgotten.Done || len(r.Failed) > 0 {
+	if forgotten := kittest.Must(s.API.Call(ctx, keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{})))(s.t); !forgotten.Done || len(r.Failed) > 0 {
 		s.t.Fatalf("rotated %+v, and forgot %+v", r, forgotten)
 	}
-	listed := kittest.Must(s.API.OnceRecords(ctx, client.OnceQuery{Lost: true}))(s.t)
+	listed := kittest.Must(s.API.Call(ctx, outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true}))(s.t)
 	kittest.WantText(s.t, kittest.JSON(s.t, listed), "52525 41414", "KEY-write", "KEY-once")
 	s.equal("the length of the stored result", s.book("other"), fmt.Sprint(len("HIDDEN-result")))
 }
@@ -269,7 +274,7 @@ func (c caller) marksIn(r route, q request, body string) (found []string) {
 }
 
 func (c caller) isAudited(r route) bool {
-	entries := kittest.Must(c.API.Audit(c.t.Context(), client.AuditQuery{Actor: c.account, Outcome: odb.AuditDone, Limit: 1000}))(c.t)
+	entries := kittest.Must(c.API.Call(c.t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Actor: c.account, Outcome: odb.AuditDone, Limit: 1000}))(c.t)
 	return slices.ContainsFunc(entries.Items, func(e odb.AuditEntry) bool { return strings.TrimSuffix(e.Action, api.TextPreview) == r.ID })
 }
 
@@ -315,7 +320,7 @@ func searchesOf(r route, base request) (all []func(text string) request) {
 	}
 	if r.ID == "resendMessages" {
 		all = append(all, func(text string) request {
-			return request{body: api.Resend{Query: &api.MessageQuery{Search: text}, DryRun: true}}
+			return request{body: messageapi.Resend{Query: &messageapi.MessageQuery{Search: text}, DryRun: true}}
 		})
 	}
 	return all

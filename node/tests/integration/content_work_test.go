@@ -10,15 +10,17 @@ import (
 	"strings"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/invocationapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/node/wire/rehearsalapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/node/wire/workflowapi"
 )
 
@@ -105,11 +107,11 @@ func (s *site) sendMarks() markedWork {
 			s.t.Fatalf("%s: got %d %s, want a failure of the service", r[0], got.Status, got.Body)
 		}
 	}
-	kittest.Must(s.API.Publish(ctx, "queue", client.Publish{Body: []byte(`{"fail": true, "note": "MARK-letter", "patient": "KEY-letter"}`)}))(s.t)
-	kittest.Must(s.API.Publish(ctx, "queue", client.Publish{Body: []byte(`{"note": "MARK-queued"}`), Delay: "1h"}))(s.t)
-	work := markedWork{jobRun: kittest.Must(s.API.RunJob(ctx, "nightly", []byte(`{"note": "MARK-job"}`)))(s.t).ID}
-	started := kittest.Must(client.Call(ctx, s.API, invocationapi.Invoke, invocationapi.InvokeInput{Name: "accept", Async: true, Body: []byte(`{"note": "MARK-invoked"}`)}))(s.t)
-	var invocation api.Started
+	kittest.Must(s.API.Call(ctx, topicapi.PublishOp, wire.WithNameAndBody("queue", topicapi.Publish{Body: []byte(`{"fail": true, "note": "MARK-letter", "patient": "KEY-letter"}`)})))(s.t)
+	kittest.Must(s.API.Call(ctx, topicapi.PublishOp, wire.WithNameAndBody("queue", topicapi.Publish{Body: []byte(`{"note": "MARK-queued"}`), Delay: "1h"})))(s.t)
+	work := markedWork{jobRun: kittest.Must(s.API.Call(ctx, jobapi.RunJobOp, wire.WithNameAndBody("nightly", jobapi.RunJob{Payload: []byte(`{"note": "MARK-job"}`)})))(s.t).ID}
+	started := kittest.Must(s.API.Call(ctx, invocationapi.Invoke, invocationapi.InvokeInput{Name: "accept", Async: true, Body: []byte(`{"note": "MARK-invoked"}`)}))(s.t)
+	var invocation invocationapi.Started
 	s.must(json.Unmarshal(started.Body, &invocation))
 	work.invocation = invocation.CID
 	work.rehearsal = s.rehearseMarkedSample()
@@ -146,11 +148,11 @@ func (s *site) startMarkedRuns() {
 		body := fmt.Sprintf(`{"no": %q, "note": "MARK-run-note", "patient": "KEY-workflow", "iban": "HIDDEN-run"}`, id)
 		s.Do(http.MethodPost, "/order", body, "Content-Type", "application/json")
 	}
-	signal := api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "order", ID: "waiting"}}, Signal: "noted", Data: []byte(`"MARK-signal"`)}
-	kittest.Must(client.Call(ctx, s.API, workflowapi.SignalWorkflowRuns, wire.Body[api.WorkflowAction]{Body: signal}))(s.t)
+	signal := workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: "order", ID: "waiting"}}, Signal: "noted", Data: []byte(`"MARK-signal"`)}
+	kittest.Must(s.API.Call(ctx, workflowapi.SignalWorkflowRuns, wire.WithBody(signal)))(s.t)
 	for _, id := range markedRuns {
 		testkit.Succeeds(s.t, func() error {
-			run, err := s.API.WorkflowRun(ctx, "order", id)
+			run, err := s.API.Call(ctx, workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: "order", ID: id})
 			if run.State != id || id == "waiting" && fmt.Sprint(run.Awaits) != "[approved]" {
 				return fmt.Errorf("the run %s is %+v: %w", id, run.WorkflowRun, err)
 			}
@@ -180,20 +182,20 @@ func (s *site) findMarkedWork(work *markedWork) {
 	ctx := s.t.Context()
 	for _, channel := range []string{"accept", "private", "pay", "link", "dose", "dose-none", "dose-redact", "stock"} {
 		testkit.Eventually(s.t, channel+" has a message", func() bool {
-			page, err := s.API.Messages(ctx, client.MessageQuery{Channel: channel})
+			page, err := s.API.Call(ctx, messageapi.ListMessages, messageapi.MessageQuery{Channel: channel})
 			return err == nil && len(page.Items) > 0
 		})
 	}
 	testkit.Eventually(s.t, "the failed step has a message", func() bool {
-		page, err := s.API.Messages(ctx, client.MessageQuery{Service: "decline"})
+		page, err := s.API.Call(ctx, messageapi.ListMessages, messageapi.MessageQuery{Service: "decline"})
 		return err == nil && len(page.Items) > 0
 	})
 	testkit.Eventually(s.t, "the queued message is a dead letter", func() bool {
-		page, err := s.API.Messages(ctx, client.MessageQuery{Channel: "queue", Unresolved: true})
+		page, err := s.API.Call(ctx, messageapi.ListMessages, messageapi.MessageQuery{Channel: "queue", Unresolved: true})
 		return err == nil && len(page.Items) > 0
 	})
 	testkit.Succeeds(s.t, func() error {
-		page, err := s.API.OnceRecords(ctx, client.OnceQuery{Lost: true})
+		page, err := s.API.Call(ctx, outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true})
 		work.outcomes = nil
 		for _, r := range page.Items {
 			work.outcomes = append(work.outcomes, r.Key)
@@ -203,8 +205,8 @@ func (s *site) findMarkedWork(work *markedWork) {
 		}
 		return nil
 	})
-	for _, q := range []client.MessageQuery{{}, {Unresolved: true}} {
-		for _, m := range kittest.Must(s.API.Messages(ctx, q))(s.t).Items {
+	for _, q := range []messageapi.MessageQuery{{}, {Unresolved: true}} {
+		for _, m := range kittest.Must(s.API.Call(ctx, messageapi.ListMessages, q))(s.t).Items {
 			work.messages = append(work.messages, m.ID)
 			work.cids = append(work.cids, m.CID)
 		}

@@ -7,9 +7,10 @@ import (
 	"sync/atomic"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 )
 
 // plannedReceiver sends the replies in order, and then AA. It stores a message whose reply is empty without an acknowledgement.
@@ -27,22 +28,22 @@ func (s *site) plannedReceiver(name string, replies ...string) *queueReceiver {
 }
 
 // unknownOn returns a decision about a connection's unknown outcome.
-func (s *site) unknownOn(connection string) client.OnceDecision {
+func (s *site) unknownOn(connection string) outcomeapi.OnceDecision {
 	s.t.Helper()
-	lost, err := s.API.OnceRecords(s.t.Context(), client.OnceQuery{Lost: true})
+	lost, err := s.API.Call(s.t.Context(), outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true})
 	s.must(err)
-	own := slices.IndexFunc(lost.Items, func(o api.OnceRecord) bool { return o.Connection == connection })
+	own := slices.IndexFunc(lost.Items, func(o outcomeapi.OnceRecord) bool { return o.Connection == connection })
 	if own < 0 {
 		s.t.Fatalf("got the unknown outcomes %+v; want one of %s", lost, connection)
 	}
-	return client.OnceDecision{Key: lost.Items[own].Key, Version: lost.Items[own].Version}
+	return outcomeapi.OnceDecision{Key: lost.Items[own].Key, Version: lost.Items[own].Version}
 }
 
 // correctName resends a message with another first name.
-func (s *site) correctName(id string) api.Resent {
+func (s *site) correctName(id string) messageapi.Resent {
 	s.t.Helper()
-	original := s.tryResend(id, client.Resend{Edit: true, DryRun: true}).Editable.Text
-	return s.tryResend(id, client.Resend{Input: new(strings.NewReplacer(`"Jo"`, `"Joe"`, "^Jo|", "^Joe|", "\r", "\n").Replace(original))})
+	original := s.tryResend(id, messageapi.Resend{Edit: true, DryRun: true}).Editable.Text
+	return s.tryResend(id, messageapi.Resend{Input: new(strings.NewReplacer(`"Jo"`, `"Joe"`, "^Jo|", "^Joe|", "\r", "\n").Replace(original))})
 }
 
 func queueResendAfterCorrection(s *site) {
@@ -50,15 +51,15 @@ func queueResendAfterCorrection(s *site) {
 	s.feed(s.route("guarded", "", "guarded, hl7: {on_no_ack: wait}"), 1, 2)
 	id := s.failedIn("guarded")
 	kittest.WantText(s.t, s.correctName(id).Error, "unknown ward")
-	kittest.WantText(s.t, s.tryResend(id, client.Resend{}).Error, "unknown ward") // the receiver has no correction
+	kittest.WantText(s.t, s.tryResend(id, messageapi.Resend{}).Error, "unknown ward") // the receiver has no correction
 	kittest.WantText(s.t, s.correctName(id).Error, "settle or release")
 	s.queueIs("guarded", "stopped 0 1 1")
-	kittest.WantText(s.t, s.tryResend(id, client.Resend{}).Error, "the original was not resent")
+	kittest.WantText(s.t, s.tryResend(id, messageapi.Resend{}).Error, "the original was not resent")
 	decision := s.unknownOn("guarded")
 	decision.NoResend = true
-	_, err := s.API.SettleOnce(s.t.Context(), decision)
+	_, err := s.API.Call(s.t.Context(), outcomeapi.SettleOnce, wire.WithBody(decision))
 	s.must(err)
-	kittest.WantText(s.t, s.tryResend(id, client.Resend{}).Error, "the original was not resent")
+	kittest.WantText(s.t, s.tryResend(id, messageapi.Resend{}).Error, "the original was not resent")
 	s.equal("the same correction", s.correctName(id).Outcome, "done")
 	s.receives("the receiver", r, "1 2*")
 }
@@ -72,10 +73,10 @@ func queuePausesDuringCorrection(s *site) {
 	replies <- "AE"
 	s.feed(s.route("pausing", "", "pausing, hl7: {on_no_ack: wait}"), 1, 1)
 	id := s.failedIn("pausing")
-	correction := strings.Replace(s.tryResend(id, client.Resend{Edit: true, DryRun: true}).Editable.Text, `"Jo"`, `"Joe"`, 1)
+	correction := strings.Replace(s.tryResend(id, messageapi.Resend{Edit: true, DryRun: true}).Editable.Text, `"Jo"`, `"Joe"`, 1)
 	ended := make(chan error, 1)
 	go func() {
-		_, err := s.API.Resend(s.t.Context(), client.Resend{IDs: []string{id}, Input: &correction})
+		_, err := s.API.Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{id}, Input: &correction}))
 		ended <- err
 	}()
 	s.queueIs("pausing", "stopped 0 0 1")
@@ -92,15 +93,15 @@ func correctedRecordIsUnconfirmed(s *site) {
 	s.feed(address, 1, 1)
 	kittest.WantText(s.t, s.correctName(s.deadLetter()).Warning, "has not confirmed")
 	release := func() {
-		_, err := s.API.ReleaseOnce(s.t.Context(), s.unknownOn("direct"))
+		_, err := s.API.Call(s.t.Context(), outcomeapi.ReleaseOnce, wire.WithBody(s.unknownOn("direct")))
 		s.must(err)
 	}
 	release()
 
 	id := s.deadLetter()
-	record := s.tryResend(id, client.Resend{Edit: true, DryRun: true}).Editable.Text
-	kittest.WantText(s.t, s.tryResend(id, client.Resend{Input: new(strings.Replace(record, `"Joe"`, `"Jim"`, 1))}).Error, "settle or release")
-	kittest.WantText(s.t, s.tryResend(id, client.Resend{}).Error, "the original was not resent")
+	record := s.tryResend(id, messageapi.Resend{Edit: true, DryRun: true}).Editable.Text
+	kittest.WantText(s.t, s.tryResend(id, messageapi.Resend{Input: new(strings.Replace(record, `"Joe"`, `"Jim"`, 1))}).Error, "settle or release")
+	kittest.WantText(s.t, s.tryResend(id, messageapi.Resend{}).Error, "the original was not resent")
 	release()
 	s.receives("the receiver", r, "1* 1* 1*")
 	named := func(name string) string { return strings.Replace(queuedMessage(1), "^Jo|", "^"+name+"|", 1) }

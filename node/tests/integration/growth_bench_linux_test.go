@@ -9,8 +9,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -76,17 +77,17 @@ func TestResolvingAfterOthers(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	const step, others, rounds = 40, 500, 3
 	const records = others + 2*rounds*step
-	actions := map[string]func(s *site, key string, q *client.MessageQuery) (resolved int, next string){
-		"resend": func(s *site, key string, q *client.MessageQuery) (resolved int, next string) {
-			out, err := s.API.Resend(s.t.Context(), client.Resend{Query: q, Key: key})
+	actions := map[string]func(s *site, key string, q *messageapi.MessageQuery) (resolved int, next string){
+		"resend": func(s *site, key string, q *messageapi.MessageQuery) (resolved int, next string) {
+			out, err := s.API.Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: q, Key: key}))
 			s.must(err)
 			for _, item := range out.Items {
 				s.equal("outcome", item.Outcome+item.Error, "done")
 			}
 			return len(out.Items), out.Next
 		},
-		"discard": func(s *site, _ string, q *client.MessageQuery) (resolved int, next string) {
-			out, err := s.API.Discard(s.t.Context(), client.Discard{Query: q})
+		"discard": func(s *site, _ string, q *messageapi.MessageQuery) (resolved int, next string) {
+			out, err := s.API.Call(s.t.Context(), messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{Query: q}))
 			s.must(err)
 			for _, item := range out.Items {
 				s.equal("outcome", item.Outcome+item.Error, "discarded")
@@ -104,9 +105,9 @@ func TestResolvingAfterOthers(t *testing.T) {
 			s.done(1, 0, records)
 			s.exec(db, "INSERT INTO customers VALUES (2, 'new')")
 			resolve := func(count int) { // as the CLI does
-				key, q := odb.NewID(), client.MessageQuery{Service: "lookup.run"}
+				key, q := odb.NewID(), messageapi.MessageQuery{Service: "lookup.run"}
 				for left := count; left > 0; {
-					q.Limit = min(20, left)
+					q.Limit = wire.Limit(min(20, left))
 					resolved, next := act(s, key, &q)
 					if left, q.After = left-resolved, next; left > 0 && next == "" {
 						t.Fatalf("%d records are missing", left)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -16,10 +15,16 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // stockAPI rejects the quantity 0, and records what it accepts.
@@ -103,18 +108,17 @@ func (s *site) becomes(what, want string, read func() (any, error)) {
 func (s *site) totals(want string) {
 	s.t.Helper()
 	s.becomes("totals", want, func() (any, error) {
-		var a integrationapi.Activity
-		err := s.API.IntegrationRuns(s.t.Context(), s.name, &a)
-		page, listErr := s.API.Messages(s.t.Context(), client.MessageQuery{Service: s.name + ".run", Unresolved: true})
+		a, err := s.API.Call(s.t.Context(), integrationapi.ListIntegrationRuns, wire.Name{Name: s.name})
+		page, listErr := s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Service: s.name + ".run", Unresolved: true})
 		total := fmt.Sprintf("{%d %d %d %d}", a.Total.Read, a.Total.Written, a.Total.Skipped, a.Total.Rejected)
 		return fmt.Sprintf("%s runs=%d records=%d messages=%d", total, len(a.Runs), a.Unresolved, len(page.Items)), cmp.Or(err, listErr)
 	})
 }
 
-func (s *site) timeline(key, want string) (found client.Timeline) {
+func (s *site) timeline(key, want string) (found messageapi.Timeline) {
 	s.t.Helper()
 	s.becomes("timeline of "+key, want, func() (_ any, err error) {
-		found, err = s.API.Timeline(s.t.Context(), key)
+		found, err = s.API.Call(s.t.Context(), messageapi.MessageTimeline, messageapi.MessageTimelineInput{Key: key})
 		var steps []string
 		for _, m := range found.Messages {
 			steps = append(steps, cmp.Or(m.Records, m.Outcome))
@@ -127,15 +131,15 @@ func (s *site) timeline(key, want string) (found client.Timeline) {
 func (s *site) findings(want string) {
 	s.t.Helper()
 	s.becomes("findings", want, func() (any, error) {
-		status, err := s.API.Status(s.t.Context())
+		status, err := s.API.Call(s.t.Context(), statusapi.GetStatus, wire.None{})
 		if err != nil {
 			return nil, err
 		}
 		var found []string
 		for _, f := range status.Health.Findings {
-			if f.Name == s.name+".run" && f.Condition == api.ConditionUnresolved {
+			if f.Name == s.name+".run" && f.Condition == healthapi.ConditionUnresolved {
 				found = append(found, fmt.Sprint("unresolved: ", f.Value))
-			} else if f.Name == s.name+".run" && f.Condition == api.ConditionInputChanged {
+			} else if f.Name == s.name+".run" && f.Condition == healthapi.ConditionInputChanged {
 				found = append(found, strings.Split(f.Detail, ";")[0])
 			}
 		}
@@ -146,16 +150,15 @@ func (s *site) findings(want string) {
 // analyze opens a stored input in the editor.
 func (s *site) analyze(id string) (out integrationapi.Analysis) {
 	s.t.Helper()
-	var opened integrationapi.Opened
-	s.must(s.API.OpenIntegration(s.t.Context(), s.name, &opened))
-	s.must(s.API.EditIntegration(s.t.Context(), "analyze", integrationapi.AnalyzeRequest{Model: opened.Model, Sample: integrationapi.Sample{Message: id}}, &out))
+	opened := kittest.Must(s.API.Call(s.t.Context(), integrationapi.OpenIntegration, wire.Name{Name: s.name}))(s.t)
+	out = kittest.Must(s.API.Call(s.t.Context(), integrationapi.AnalyzeSample, wire.WithBody(integrationapi.AnalyzeRequest{Model: opened.Model, Sample: integrationapi.Sample{Message: id}})))(s.t)
 	return out
 }
 
 func TestLedger(t *testing.T) {
 	t.Parallel()
 	s := newSiteWith(t, nodetest.Options{Settings: map[string]string{"odb": "replicated"}})
-	other := nodetest.Join(t, "second", s.JoinToken(client.CreateJoinToken{}).Token)
+	other := nodetest.Join(t, "second", s.JoinToken(joinapi.CreateJoinToken{}).Token)
 	s.sub("rejected records", func(s *site) { testRejectedRecords(s, other) })
 	s.sub("corrected file", testCorrectedFile)
 	s.sub("changed input", testChangedInput)
@@ -205,50 +208,49 @@ func testRejectedRecords(s *site, other *nodetest.Node) {
 	s.done(1, 2100, 3)
 	s.timeline("D1", "written")
 	s.timeline("S2099", "skipped")
-	if m := s.timeline("D2", "rejected").Messages[0]; !strings.HasPrefix(m.Error, "a.csv, line 3, targets.api: ") || m.State != api.MessageFailed {
+	if m := s.timeline("D2", "rejected").Messages[0]; !strings.HasPrefix(m.Error, "a.csv, line 3, targets.api: ") || m.State != messageapi.MessageFailed {
 		s.t.Errorf("got %+v", m)
 	}
 	var lines []int
-	for query := (url.Values{"limit": {"2"}}); !query.Has("after") || query.Get("after") != ""; {
-		var page integrationapi.RejectedRecords
-		err := other.API.RejectedRecords(ctx, s.name, query, &page)
+	for in, more := (integrationapi.ListRejectedRecordsInput{Name: s.name, Limit: 2}), true; more; {
+		page, err := other.API.Call(ctx, integrationapi.ListRejectedRecords, in)
 		s.must(err)
 		for _, r := range page.Items {
 			lines = append(lines, r.Line)
 		}
-		query.Set("after", page.Next)
+		in.After, more = page.Next, page.Next != ""
 	}
 	s.equal("lines", lines, "[5 4 3]")
 	s.equal("the editor has the record", strings.Contains(s.analyze(s.rejected(3, "n/a")).Records, "D2"), true)
 
 	s.Apply(`{kind: channel, name: mixed, spec: {transport: file, connection: mixed, service: mixed.run, enabled: false}}`)
-	for rotation := (client.Rotation{}); !rotation.Finished; {
+	for rotation := (keyapi.Rotation{}); !rotation.Finished; {
 		var err error
-		rotation, err = s.API.RotateKeys(ctx, client.RotateKeys{Key: rotation.Key})
+		rotation, err = s.API.Call(ctx, keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{Key: rotation.Key}))
 		s.must(err)
 	}
-	again, err := other.API.Resend(ctx, client.Resend{IDs: []string{s.rejected(3, "n/a")}, Input: new(`{"sku":"D2","qty":"0"}`)})
+	again, err := other.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{s.rejected(3, "n/a")}, Input: new(`{"sku":"D2","qty":"0"}`)}))
 	s.must(err)
 	s.equal("a wrong correction", again.Items[0].Outcome, "refused")
 	s.totals("{2104 1 2100 3} runs=1 records=3 messages=3")
 	s.findings("unresolved: 3")
 
 	var resends sync.WaitGroup
-	correction := client.Resend{IDs: []string{s.rejected(3, "422")}, Input: new(`{"sku":"D2","qty":"2"}`)}
+	correction := messageapi.Resend{IDs: []string{s.rejected(3, "422")}, Input: new(`{"sku":"D2","qty":"2"}`)}
 	for _, n := range []*nodetest.Node{s.Node, other} {
 		resends.Go(func() {
-			if _, err := n.API.Resend(ctx, correction); err != nil {
+			if _, err := n.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(correction)); err != nil {
 				s.t.Error(err)
 			}
 		})
 	}
 	resends.Wait()
-	_, err = s.API.Discard(ctx, client.Discard{IDs: []string{s.rejected(4, "422")}})
+	_, err = s.API.Call(ctx, messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{IDs: []string{s.rejected(4, "422")}}))
 	s.must(err)
 	s.resend(s.deadLetter(), `{"sku":"D4","qty":"none"}`)
 	s.totals("{2104 2 2101 1} runs=1 records=0 messages=0")
 	for _, m := range s.timeline("D2", "rejected refused done").Messages {
-		again, err = s.API.Resend(ctx, client.Resend{IDs: []string{m.ID}, Key: "again"})
+		again, err = s.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{m.ID}, Key: "again"}))
 		s.must(err)
 		s.equal("a resend of a resolved record", again.Items[0].Outcome, "skipped")
 	}
@@ -256,7 +258,7 @@ func testRejectedRecords(s *site, other *nodetest.Node) {
 	metrics, err := s.API.Metrics(ctx)
 	s.must(err)
 	s.equal("metric", strings.Contains(string(metrics), `signalbox_integration_records_total{integration="mixed",outcome="rejected"} 3`), true)
-	s.equal("discarded", s.timeline("D3", "rejected").Messages[0].State, api.MessageResolved)
+	s.equal("discarded", s.timeline("D3", "rejected").Messages[0].State, messageapi.MessageResolved)
 }
 
 // correctFile edits the failed file a.csv in place, and resends it.
@@ -265,9 +267,9 @@ func (s *site) correctFile(content string) {
 	path := filepath.Join(s.in, "failed", "a.csv")
 	testkit.Succeeds(s.t, func() error { _, err := os.Stat(path); return err })
 	s.must(os.WriteFile(path, []byte(content), 0o600))
-	page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Channel: s.name, Unresolved: true})
+	page, err := s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: s.name, Unresolved: true})
 	s.must(err)
-	s.resend(slices.DeleteFunc(page.Items, func(m client.Message) bool { return m.Records != "" })[0].ID, "")
+	s.resend(slices.DeleteFunc(page.Items, func(m messageapi.Message) bool { return m.Records != "" })[0].ID, "")
 }
 
 func testCorrectedFile(s *site) {
@@ -278,7 +280,7 @@ func testCorrectedFile(s *site) {
 	s.await(integrationapi.RunDone)
 	s.equal("accepted", partner, "E1=1 E4=4")
 	s.timeline("E1", "written")
-	page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Key: "E1"})
+	page, err := s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Key: "E1"})
 	s.must(err)
 	s.equal("entries in the list", len(page.Items), 1)
 	s.totals("{1003 2 1000 1} runs=1 records=2 messages=2")
@@ -292,8 +294,7 @@ func testChangedInput(s *site) {
 	s.drop("a.csv", "sku;amount\nR1;1\n")
 	s.failed("qty")
 	s.findings("unresolved: 1, missing: qty")
-	var activity integrationapi.Activity
-	err := s.API.IntegrationRuns(s.t.Context(), s.name, &activity)
+	activity, err := s.API.Call(s.t.Context(), integrationapi.ListIntegrationRuns, wire.Name{Name: s.name})
 	s.must(err)
 	s.equal("new fields", s.analyze(activity.Changed.Input).Added, "[amount]")
 	s.equal("not searched", s.timeline("R1", "unprocessed").Scope.FailedFiles, "[renamed/a.csv]")
@@ -305,7 +306,7 @@ func testChangedInput(s *site) {
 func testStopAtCheckpoint(s *site) {
 	var started atomic.Bool
 	enable := func(enabled bool) {
-		d, err := s.API.Definition(s.t.Context(), "channel", s.name)
+		d, err := s.API.Call(s.t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: s.name})
 		s.must(err)
 		var spec map[string]any
 		s.must(json.Unmarshal(d.Spec, &spec))
@@ -339,7 +340,7 @@ func testRedactedRecord(s *site) {
 	s.drop("a.csv", "sku;qty\nP1;1\nP2;hush\nP3;hush;more\n")
 	s.done(1, 0, 2)
 	for _, r := range s.rejections() {
-		content, err := s.API.MessageContent(s.t.Context(), r.ID)
+		content, err := s.API.Call(s.t.Context(), messageapi.GetMessageContent, wire.ID{ID: r.ID})
 		if s.must(err); strings.Contains(fmt.Sprint(r.Reason, content.Input), "hush") || content.Metadata != nil {
 			s.t.Errorf("got %+v with %+v", r, content.Input)
 		}

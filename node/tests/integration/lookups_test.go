@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
 )
 
@@ -162,8 +163,7 @@ func lookUpUnparsableKeys(s *site, db database) {
 	s.must(err)
 	s.Apply("{kind: outgoing, name: inbox, spec: {type: folder, folder: {root: inbox}}}")
 	sample := &integrationapi.Sample{Content: []byte("id;customer\n1;x\n" + numbered(6, "%d;%[1]d\n", ""))}
-	var preview integrationapi.Preview
-	s.must(s.API.EditIntegration(s.t.Context(), "preview", integrationapi.PreviewRequest{Model: m, Sample: sample}, &preview))
+	preview := kittest.Must(s.API.Call(s.t.Context(), integrationapi.PreviewIntegration, wire.WithBody(integrationapi.PreviewRequest{Model: m, Sample: sample})))(s.t)
 	if preview.Data == nil || preview.Data.Counts != (integrationapi.PreviewCounts{Read: 7, Written: 6, Rejected: 1}) {
 		s.t.Errorf("got the preview %+v, %+v, %s; want 6 written records and one rejected", preview.Data, preview.Problems, preview.Error)
 	}

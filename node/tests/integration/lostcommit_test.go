@@ -12,9 +12,11 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 )
 
 const (
@@ -105,12 +107,12 @@ func (p *commitProxy) forward(done <-chan struct{}, node, server net.Conn) {
 }
 
 // unknownCommit waits for the only unknown outcome, and for so many messages to fail on it.
-func (s *site) unknownCommit(messages int) (record client.OnceRecord) {
+func (s *site) unknownCommit(messages int) (record outcomeapi.OnceRecord) {
 	s.t.Helper()
 	testkit.Succeeds(s.t, func() error {
-		lost, err := s.API.OnceRecords(s.t.Context(), client.OnceQuery{Lost: true})
+		lost, err := s.API.Call(s.t.Context(), outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true})
 		s.must(err)
-		failed, err := s.API.Messages(s.t.Context(), client.MessageQuery{Service: s.name + ".run", Unresolved: true})
+		failed, err := s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Service: s.name + ".run", Unresolved: true})
 		s.must(err)
 		waiting := 0
 		for _, m := range failed.Items {
@@ -129,13 +131,13 @@ func (s *site) unknownCommit(messages int) (record client.OnceRecord) {
 }
 
 // decideCommit records whether the table has the rows, and expects so many messages to succeed.
-func (s *site) decideCommit(record client.OnceRecord, stored bool, messages int) {
+func (s *site) decideCommit(record outcomeapi.OnceRecord, stored bool, messages int) {
 	s.t.Helper()
-	decide := s.API.ReleaseOnce
+	decide := outcomeapi.ReleaseOnce
 	if stored {
-		decide = s.API.SettleOnce
+		decide = outcomeapi.SettleOnce
 	}
-	out, err := decide(s.t.Context(), client.OnceDecision{Key: record.Key, Version: record.Version})
+	out, err := s.API.Call(s.t.Context(), decide, wire.WithBody(outcomeapi.OnceDecision{Key: record.Key, Version: record.Version}))
 	s.must(err)
 	done := 0
 	for _, m := range out.Resent {
@@ -181,7 +183,7 @@ func TestLostCommit(t *testing.T) {
 			record := s.unknownCommit(1)
 			s.equal("first row", record.Value, `{"id":"1"}`)
 			s.post(`{"id":4}`)
-			out, err := s.API.Resend(s.t.Context(), client.Resend{IDs: []string{s.deadLetter()}})
+			out, err := s.API.Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{s.deadLetter()}}))
 			if err != nil || len(out.Items) != 1 || !strings.Contains(out.Items[0].Error, "was not confirmed") {
 				s.t.Fatalf("an undecided resend returned %+v, %v", out, err)
 			}
@@ -244,7 +246,7 @@ func TestUnconfirmedUpsertIsNewer(t *testing.T) {
 	older := s.hasUnresolved(1)
 	fail(`{"id":1,"price":"new"}`, true)
 	s.hasRows(db, "SELECT id, price FROM inserted", "1,new")
-	s.resentAs(s.resendOne(client.Resend{IDs: older}), "refused", 1, true)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: older}), "refused", 1, true)
 	s.hasRows(db, "SELECT id, price FROM inserted ORDER BY id", "1,new", "2,only")
 }
 

@@ -16,16 +16,21 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/node/wire/consentapi"
+	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/pauseapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -85,16 +90,16 @@ func (s *site) useMailbox() (*provider, *tokenServer) {
 func (s *site) signIn() {
 	s.t.Helper()
 	start := consentapi.ConsentStart{RedirectURI: "http://127.0.0.1:1/oidc/callback"}
-	flow, err := client.Call(s.t.Context(), s.API, consentapi.StartConsent, wire.NameAndBody[consentapi.ConsentStart]{Name: "office", Body: start})
+	flow, err := s.API.Call(s.t.Context(), consentapi.StartConsent, wire.WithNameAndBody("office", start))
 	s.must(err)
 	finish := consentapi.ConsentFinish{Flow: flow.Flow, Response: url.Values{"state": {flow.State}, "code": {"code"}}.Encode()}
-	_, err = client.Call(s.t.Context(), s.API, consentapi.FinishConsent, wire.NameAndBody[consentapi.ConsentFinish]{Name: "office", Body: finish})
+	_, err = s.API.Call(s.t.Context(), consentapi.FinishConsent, wire.WithNameAndBody("office", finish))
 	s.must(err)
 }
 
 func (s *site) hasSignIn() bool {
 	s.t.Helper()
-	consent, err := client.Call(s.t.Context(), s.API, consentapi.ShowConsent, wire.Name{Name: "office"})
+	consent, err := s.API.Call(s.t.Context(), consentapi.ShowConsent, wire.Name{Name: "office"})
 	s.must(err)
 	return consent.Valid
 }
@@ -104,7 +109,7 @@ func (s *site) awaitRefresh(tokens *tokenServer) {
 	s.t.Helper()
 	before := tokens.count()
 	s.becomes("refreshed", "true", func() (any, error) {
-		ping, err := s.API.Ping(s.t.Context(), "smtp")
+		ping, err := s.API.Call(s.t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "smtp"})
 		return ping.OK && tokens.count() > before, err
 	})
 	s.equal("sign-in", s.hasSignIn(), true)
@@ -114,8 +119,10 @@ func (s *site) awaitRefresh(tokens *tokenServer) {
 func (s *site) awaitHold(cause string) {
 	s.t.Helper()
 	s.becomes("cause of the hold", cause, func() (any, error) {
-		all, err := s.API.Connections(s.t.Context())
-		i := slices.IndexFunc(all, func(c api.Connection) bool { return c.Name == "smtp" && c.Cause != nil && !c.ThrottledUntil.IsZero() })
+		all, err := s.API.List(s.t.Context(), statusapi.ListConnections, statusapi.ListConnectionsInput{})
+		i := slices.IndexFunc(all, func(c connectionapi.Connection) bool {
+			return c.Name == "smtp" && c.Cause != nil && !c.ThrottledUntil.IsZero()
+		})
 		if i < 0 {
 			return kittest.JSON(s.t, all), err
 		}
@@ -178,8 +185,8 @@ func jobWaitsForPassword(s *site) {
 
 	sessions, first := p.Sessions(), time.Now().Add(3*time.Second)
 	s.becomes("a renewed hold", "true", func() (any, error) {
-		all, err := s.API.Connections(s.t.Context())
-		return slices.ContainsFunc(all, func(c api.Connection) bool { return c.ThrottledUntil.After(first) }), err
+		all, err := s.API.List(s.t.Context(), statusapi.ListConnections, statusapi.ListConnectionsInput{})
+		return slices.ContainsFunc(all, func(c connectionapi.Connection) bool { return c.ThrottledUntil.After(first) }), err
 	})
 	s.equal("further logins", p.Sessions()-sessions, 0)
 
@@ -197,7 +204,9 @@ func jobWaitsForSignIn(s *site) {
 	s.deployExport(db, 3, unmarked, "", mailPerRow)
 	s.interruptAfter(p, "r1", func() {
 		tokens.revoke()
-		testkit.Eventually(s.t, "the access token has expired", func() bool { return !kittest.Must(s.API.Ping(s.t.Context(), "smtp"))(s.t).OK })
+		testkit.Eventually(s.t, "the access token has expired", func() bool {
+			return !kittest.Must(s.API.Call(s.t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "smtp"}))(s.t).OK
+		})
 	})
 	requests := tokens.count()
 	s.awaitHold(base.CauseConsentRevoked)
@@ -295,7 +304,7 @@ func copyNeedsItsOwnSignIn(s *site, tokens *tokenServer) {
 	requests := tokens.count()
 	testCopy, done := s.restoredCopy(recovery.RestoreConfig{})
 	s.equal("the sign-ins that the restore lists", done.SignIns, []string{"office"})
-	ping, err := testCopy.API.Ping(s.t.Context(), "smtp")
+	ping, err := testCopy.API.Call(s.t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "smtp"})
 	s.must(err)
 	s.equal("asks for a sign-in", ping.Cause.Is(base.CauseConsentMissing), true)
 	s.equal("token requests of the copy", tokens.count()-requests, 0)
@@ -306,20 +315,20 @@ func pausedCopyUsesNoToken(s *site, tokens *tokenServer) {
 	ctx, requests := s.t.Context(), tokens.count()
 	paused, _ := s.restoredCopy(recovery.RestoreConfig{Paused: true})
 	s.equal("has the original's sign-in", paused.hasSignIn(), false)
-	spec := kittest.Must(paused.API.Definition(ctx, "outgoing", "smtp"))(s.t).Spec
+	spec := kittest.Must(paused.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: "smtp"}))(s.t).Spec
 	for _, name := range []string{"smtp", "unsaved"} {
-		test, err := paused.API.TestConnection(ctx, client.TestConnection{Name: name, Spec: spec})
+		test, err := paused.API.Call(ctx, connectionapi.TestConnectionOp, wire.WithBody(connectionapi.TestConnection{Name: name, Spec: spec}))
 		s.must(err)
 		kittest.WantText(s.t, test.Error, "is paused")
 	}
-	ping, err := paused.API.Ping(ctx, "smtp")
+	ping, err := paused.API.Call(ctx, connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "smtp"})
 	kittest.WantText(s.t, fmt.Sprint(ping, err), "is paused")
-	notified, err := paused.API.TestNotifier(ctx, "ops")
+	notified, err := paused.API.Call(ctx, alertapi.TestNotifier, wire.Name{Name: "ops"})
 	kittest.WantText(s.t, fmt.Sprint(notified, err), "is paused")
 	s.equal("token requests of the copy", tokens.count()-requests, 0)
 
 	paused.signIn()
-	_, err = paused.API.ResumeCluster(ctx, client.ResumeCluster{All: true})
+	_, err = paused.API.Call(ctx, pauseapi.ResumeClusterOp, wire.WithBody(pauseapi.ResumeCluster{All: true}))
 	s.must(err)
 	paused.awaitRefresh(tokens)
 	s.awaitRefresh(tokens)
@@ -327,25 +336,25 @@ func pausedCopyUsesNoToken(s *site, tokens *tokenServer) {
 
 func promotionCopiesNoToken(s *site, tokens *tokenServer) {
 	ctx, requests, target := s.t.Context(), tokens.count(), newSite(s.t)
-	project, err := s.API.PartialProject(ctx, "outgoing/smtp")
+	project, err := s.API.Call(ctx, projectapi.ExportProject, projectapi.ExportProjectInput{Definition: []string{"outgoing/smtp"}})
 	s.must(err)
 	kittest.WantNoText(s.t, kittest.JSON(s.t, project), accessToken, "refresh-")
-	request := api.MergeRequest{Source: *project.Source, Answers: api.MergeAnswers{Values: map[string]json.RawMessage{}}}
+	request := promotionapi.MergeRequest{Source: *project.Source, Answers: promotionapi.MergeAnswers{Values: map[string]json.RawMessage{}}}
 	for _, d := range project.Definitions {
-		request.Documents = append(request.Documents, api.Document{Name: d.Name + ".yaml", Text: d.Text})
+		request.Documents = append(request.Documents, projectapi.Document{Name: d.Name + ".yaml", Text: d.Text})
 	}
-	plan, err := target.API.PlanMerge(ctx, request)
+	plan, err := target.API.Call(ctx, promotionapi.PlanMerge, wire.WithBody(request))
 	s.must(err)
-	if _, err = target.API.Merge(ctx, request); err != nil {
+	if _, err = target.API.Call(ctx, promotionapi.MergeOp, wire.WithBody(request)); err != nil {
 		s.t.Fatalf("%v; the plan is %s", err, kittest.JSON(s.t, plan))
 	}
-	ping, err := target.API.Ping(ctx, "smtp")
+	ping, err := target.API.Call(ctx, connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "smtp"})
 	s.must(err)
 	s.equal("asks for a sign-in", ping.Cause.Is(base.CauseConsentMissing), true)
 	s.equal("token requests of the target", tokens.count()-requests, 0)
 
 	target.signIn()
-	_, err = target.API.Merge(ctx, request)
+	_, err = target.API.Call(ctx, promotionapi.MergeOp, wire.WithBody(request))
 	s.must(err)
 	target.awaitRefresh(tokens)
 	s.awaitRefresh(tokens)

@@ -11,14 +11,19 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector/mail"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb/backoff"
 )
@@ -92,11 +97,11 @@ func (s *site) deployInvoices(name string, replacements ...string) {
 }
 
 // unknownMails waits until the integration's to-do items are only the given unknown outcomes.
-func (s *site) unknownMails(want string) map[string]api.OnceRecord {
+func (s *site) unknownMails(want string) map[string]outcomeapi.OnceRecord {
 	s.t.Helper()
-	found := map[string]api.OnceRecord{}
+	found := map[string]outcomeapi.OnceRecord{}
 	s.becomes("to do", want, func() (any, error) {
-		list, err := client.Call(s.t.Context(), s.API, todoapi.ListTodoWithContent, struct{}{})
+		list, err := s.API.Call(s.t.Context(), todoapi.ListTodoWithContent, struct{}{})
 		var all []string
 		for _, item := range list.Items {
 			if !strings.HasPrefix(item.Service, s.name+".") {
@@ -116,19 +121,19 @@ func (s *site) unknownMails(want string) map[string]api.OnceRecord {
 	return found
 }
 
-func (s *site) decide(o api.OnceRecord, sent bool) api.OnceDecided {
+func (s *site) decide(o outcomeapi.OnceRecord, sent bool) outcomeapi.OnceDecided {
 	s.t.Helper()
-	decide := s.API.ReleaseOnce
+	decide := outcomeapi.ReleaseOnce
 	if sent {
-		decide = s.API.SettleOnce
+		decide = outcomeapi.SettleOnce
 	}
-	out, err := decide(s.t.Context(), client.OnceDecision{Key: o.Key, Version: o.Version})
+	out, err := s.API.Call(s.t.Context(), decide, wire.WithBody(outcomeapi.OnceDecision{Key: o.Key, Version: o.Version}))
 	s.must(err)
 	return out
 }
 
 // resolve decides a mail, whose only message must then succeed.
-func (s *site) resolve(o api.OnceRecord, sent bool) {
+func (s *site) resolve(o outcomeapi.OnceRecord, sent bool) {
 	s.t.Helper()
 	if out := s.decide(o, sent); len(out.Resent) != 1 || out.Resent[0].Outcome != "done" || out.Warning != "" {
 		s.t.Fatalf("the decision about %+v returned %+v; want one successful resend", o, out)
@@ -167,10 +172,10 @@ func unconfirmedRecords(s *site) {
 	s.drop("a.csv", invoices("", "a", "b", "c"))
 	s.done(1, 0, 2)
 	unknown := s.unknownMails("[a: Invoice 1 b: Invoice 2]")
-	s.equal("resend before the decision", s.tryResend(s.rejected(2, "did not confirm"), client.Resend{}).Status, 422)
+	s.equal("resend before the decision", s.tryResend(s.rejected(2, "did not confirm"), messageapi.Resend{}).Status, 422)
 	s.equal("mails", p.mailed(), "[a c]")
 
-	plain, err := client.Call(s.t.Context(), s.API, todoapi.ListTodo, struct{}{})
+	plain, err := s.API.Call(s.t.Context(), todoapi.ListTodo, struct{}{})
 	s.must(err)
 	if strings.Contains(kittest.JSON(s.t, plain), "Invoice") {
 		s.t.Errorf("the list without content has a subject: %+v", plain)
@@ -182,7 +187,7 @@ func unconfirmedRecords(s *site) {
 	s.unknownMails("[]")
 	s.equal("mails", p.mailed(), "[a b c]")
 	s.totals("{3 3 0 0} runs=1 records=0 messages=0")
-	if _, err := s.API.ReleaseOnce(s.t.Context(), client.OnceDecision{Key: unknown["a"].Key, Force: true}); err == nil {
+	if _, err := s.API.Call(s.t.Context(), outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: unknown["a"].Key, Force: true})); err == nil {
 		s.t.Error("a settled mail was released")
 	}
 }
@@ -240,7 +245,7 @@ func rejectedAddressee(s *site) {
 	s.drop("a.csv", invoices("", "unknown"))
 	s.done(0, 0, 1)
 	id := s.rejected(2, "rejected the addressee unknown@example.org")
-	s.equal("unchanged resend", s.tryResend(id, client.Resend{}).Status, 422)
+	s.equal("unchanged resend", s.tryResend(id, messageapi.Resend{}).Status, 422)
 	s.resend(id, `{"number":"1","email":"known@example.org","text":""}`)
 	s.equal("mails", p.mailed(), "[archive known]")
 	s.totals("{1 1 0 0} runs=1 records=0 messages=0")
@@ -333,7 +338,7 @@ export const run = service({ name: "notice.run", timeout: "2s", handle: (ctx) =>
 	s.deadLetter()
 	s.resolve(s.unknownMails("[b: Notice]")["b"], true)
 	s.equal("mails", p.mailed(), "[a b c]")
-	left, err := client.Call(s.t.Context(), s.API, outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true, Service: "notice.run"})
+	left, err := s.API.Call(s.t.Context(), outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true, Service: "notice.run"})
 	s.must(err)
 	s.equal("unknown outcomes", len(left.Items), 0)
 }
@@ -360,8 +365,8 @@ export const run = service({ name: "kinds.run", handle: (ctx, { to }: any) => {
 	s.deadLetter()
 	s.runJob()
 	s.becomes("the job's attempts", "true", func() (any, error) {
-		runs, err := s.API.Runs(s.t.Context(), client.RunQuery{Job: s.name})
-		return slices.ContainsFunc(runs.Items, func(r client.Run) bool { return r.State == "failed" }), err
+		runs, err := s.API.Call(s.t.Context(), jobapi.ListRuns, jobapi.ListRunsInput{Job: s.name})
+		return slices.ContainsFunc(runs.Items, func(r jobapi.Run) bool { return r.State == "failed" }), err
 	})
 	s.unknownMails("[a: Notice b: Notice]")
 	s.equal("mails", p.mailed(), "[a b]")
@@ -405,7 +410,7 @@ func mailRepeatedByService(s *site) {
 	s.deployMailer("loop", `const send = () => ctx.conn.mail("smtp").send({ to: ["a@example.org"], subject: "Notice" });
   try { send(); } catch { send(); }`)
 	unknown := s.unknownMails("[a: Notice]")["a"]
-	skipped := kittest.JSON(s.t, s.resendOne(client.Resend{Query: &client.MessageQuery{Channel: s.name, Unresolved: true}}))
+	skipped := kittest.JSON(s.t, s.resendOne(messageapi.Resend{Query: &messageapi.MessageQuery{Channel: s.name, Unresolved: true}}))
 	if !strings.Contains(skipped, unknown.Key) || strings.Contains(skipped, "device") {
 		s.t.Errorf("the resend by filter returned %s; want it to name the mail %s", skipped, unknown.Key)
 	}
@@ -428,7 +433,7 @@ export const run = service({ name: "again.run", handle: (ctx) => ctx.conn.mail("
 	}
 	var last string
 	s.becomes("a message has succeeded", "true", func() (any, error) {
-		page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Channel: s.name})
+		page, err := s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: s.name})
 		for _, m := range page.Items {
 			last = m.ID
 		}
@@ -462,15 +467,15 @@ func mailAfterOmittedOne(s *site) {
 func incompleteNotification(s *site) {
 	p := s.useProvider(mailtest.SMTPOptions{}, "")
 	s.Apply(`{kind: notifier, name: ops, spec: {type: mail, connection: smtp, to: [unknown@example.org, b@example.org], objects: [none]}}`)
-	result, err := s.API.TestNotifier(s.t.Context(), "ops")
+	result, err := s.API.Call(s.t.Context(), alertapi.TestNotifier, wire.Name{Name: "ops"})
 	s.must(err)
 	s.equal("test", fmt.Sprint(result.OK, result.Cause), "false &{recipient_rejected map[recipients:unknown@example.org]}")
 	s.becomes("finding", "true", func() (any, error) {
-		status, err := s.API.Status(s.t.Context())
-		return slices.ContainsFunc(status.Health.Findings, func(f api.Finding) bool { return f.Name == "ops" && f.Cause.Is(base.CauseRecipientRejected) }), err
+		status, err := s.API.Call(s.t.Context(), statusapi.GetStatus, wire.None{})
+		return slices.ContainsFunc(status.Health.Findings, func(f healthapi.Finding) bool { return f.Name == "ops" && f.Cause.Is(base.CauseRecipientRejected) }), err
 	})
 	p.plan(p.after, "b", mailtest.ErrHangUp)
-	result, err = s.API.TestNotifier(s.t.Context(), "ops")
+	result, err = s.API.Call(s.t.Context(), alertapi.TestNotifier, wire.Name{Name: "ops"})
 	s.must(err)
 	s.equal("test", result.Cause.Code, base.CauseMailUnconfirmed)
 }
@@ -507,8 +512,8 @@ func slowInvoices(s *site, count, rate int) {
 	}
 	awaitMails(count / 2)
 	s.becomes("cause", base.CauseMailQuota, func() (any, error) {
-		all, err := s.API.Connections(s.t.Context())
-		if i := slices.IndexFunc(all, func(c api.Connection) bool { return c.Name == "smtp" && c.Cause != nil }); i >= 0 {
+		all, err := s.API.List(s.t.Context(), statusapi.ListConnections, statusapi.ListConnectionsInput{})
+		if i := slices.IndexFunc(all, func(c connectionapi.Connection) bool { return c.Name == "smtp" && c.Cause != nil }); i >= 0 {
 			return all[i].Cause.Code, err
 		}
 		return nil, err

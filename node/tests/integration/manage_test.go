@@ -10,10 +10,14 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func (s *site) deployManaged(name, trigger string, replacements ...string) {
@@ -23,8 +27,7 @@ func (s *site) deployManaged(name, trigger string, replacements ...string) {
 
 func (s *site) summary() integrationapi.Summary {
 	s.t.Helper()
-	var out integrationapi.Summary
-	err := s.API.Integration(s.t.Context(), s.name, &out)
+	out, err := s.API.Call(s.t.Context(), integrationapi.ShowIntegration, wire.Name{Name: s.name})
 	s.must(err)
 	return out
 }
@@ -32,7 +35,7 @@ func (s *site) summary() integrationapi.Summary {
 func (s *site) awaitChannel(state string) {
 	s.t.Helper()
 	testkit.Succeeds(s.t, func() error {
-		all, err := s.API.Consumers(s.t.Context())
+		all, err := s.API.Call(s.t.Context(), channelapi.ListConsumers, wire.None{})
 		for _, c := range all.Channels {
 			if c.Channel == s.name && c.State == state && c.InFlight+c.Waiting == 0 {
 				return nil
@@ -54,8 +57,8 @@ func TestPauseSurvivesSaveAndRestart(t *testing.T) {
 	s, ctx := newSite(t), t.Context()
 	s.deployManaged("direct", "channel: {method: POST, path: /direct}")
 	s.deployManaged("queued", "channel: {method: POST, path: /queued, async: true}")
-	s.must(s.API.PauseIntegration(ctx, "direct"))
-	s.must(s.API.PauseIntegration(ctx, "queued"))
+	s.must(s.API.Do(ctx, integrationapi.PauseIntegration, wire.Name{Name: "direct"}))
+	s.must(s.API.Do(ctx, integrationapi.PauseIntegration, wire.Name{Name: "queued"}))
 	s.saveAgain(func(save *integrationapi.SaveRequest) { save.Model.Source.Channel["description"] = "changed" })
 	s.post(`{"n":1}`)
 	s.must(s.Stop())
@@ -65,20 +68,19 @@ func TestPauseSurvivesSaveAndRestart(t *testing.T) {
 	direct := func() int {
 		return s.Do(http.MethodPost, "/direct", `{"n":3}`, "Content-Type", "application/json").Status
 	}
-	s.awaitChannel(api.ChannelPaused)
+	s.awaitChannel(channelapi.ChannelPaused)
 	s.equal("a synchronous request", direct(), http.StatusServiceUnavailable)
 	s.equal("state and warning", []any{s.summary().State, s.warnedOf()}, "[paused true]")
-	var plan integrationapi.Deletion
-	err := s.API.DeleteIntegration(ctx, "queued", integrationapi.DeleteRequest{DryRun: true}, &plan)
+	plan, err := s.API.Call(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody("queued", integrationapi.DeleteRequest{DryRun: true}))
 	s.must(err)
 	s.equal("the backlog in the warnings", strings.Contains(fmt.Sprint(plan.Warnings), "2 waiting messages"), true)
 	s.equal("files while paused", s.files("*.json"), "[]")
 
-	s.must(s.API.ResumeIntegration(ctx, "direct"))
-	s.must(s.API.ResumeIntegration(ctx, "queued"))
+	s.must(s.API.Do(ctx, integrationapi.ResumeIntegration, wire.Name{Name: "direct"}))
+	s.must(s.API.Do(ctx, integrationapi.ResumeIntegration, wire.Name{Name: "queued"}))
 	s.equal("a synchronous request", direct(), http.StatusOK)
 	testkit.Eventually(t, "the backlog is delivered", func() bool { return len(s.files("queued-*")) == 2 && s.summary().Total.Written == 2 })
-	s.refused(s.API.RunIntegration(ctx, "queued"), "runs when a message arrives")
+	s.refused(s.API.Do(ctx, integrationapi.RunIntegration, wire.Name{Name: "queued"}), "runs when a message arrives")
 }
 
 func TestManageIntegrations(t *testing.T) {
@@ -94,8 +96,7 @@ func TestManageIntegrations(t *testing.T) {
 }
 
 func (s *site) unfinished() (any, error) {
-	var plan integrationapi.Deletion
-	err := s.API.DeleteIntegration(s.t.Context(), s.name, integrationapi.DeleteRequest{DryRun: true}, &plan)
+	plan, err := s.API.Call(s.t.Context(), integrationapi.DeleteIntegration, wire.WithNameAndBody(s.name, integrationapi.DeleteRequest{DryRun: true}))
 	return plan.Unfinished, err
 }
 
@@ -110,8 +111,8 @@ func deleteRunning(s *site) {
 	})
 	s.drop("a.csv", "sku,qty\n"+numbered(300, "A,%d", "\n"))
 	s.await(integrationapi.RunRunning)
-	s.refused(s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{}, nil), "a.csv (running")
-	s.must(s.API.PauseIntegration(ctx, s.name))
+	s.refused(s.API.Do(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody(s.name, integrationapi.DeleteRequest{})), "a.csv (running")
+	s.must(s.API.Do(ctx, integrationapi.PauseIntegration, wire.Name{Name: s.name}))
 	testkit.Eventually(s.t, "the run is interrupted", func() bool {
 		select {
 		case proceed <- struct{}{}:
@@ -119,8 +120,8 @@ func deleteRunning(s *site) {
 		}
 		return s.summary().Last.State == integrationapi.RunInterrupted
 	})
-	s.refused(s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{}, nil), "a.csv (interrupted")
-	s.must(s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{Force: true}, nil))
+	s.refused(s.API.Do(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody(s.name, integrationapi.DeleteRequest{})), "a.csv (interrupted")
+	s.must(s.API.Do(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody(s.name, integrationapi.DeleteRequest{Force: true})))
 	s.totals("{0 0 0 0} runs=0 records=0 messages=0")
 }
 
@@ -132,9 +133,9 @@ func deleteFailed(s *site) {
 	s.failed("422")
 	s.awaitFailedInputs(2)
 	s.becomes("unfinished runs", "[some.csv (failed, 1 written)]", s.unfinished)
-	_, err := s.API.Discard(s.t.Context(), api.Discard{IDs: []string{s.last.CID}})
+	_, err := s.API.Call(s.t.Context(), messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{IDs: []string{s.last.CID}}))
 	s.must(err)
-	s.must(s.API.DeleteIntegration(s.t.Context(), s.name, integrationapi.DeleteRequest{}, nil))
+	s.must(s.API.Do(s.t.Context(), integrationapi.DeleteIntegration, wire.WithNameAndBody(s.name, integrationapi.DeleteRequest{})))
 }
 
 func recreateWebhook(s *site) {
@@ -146,10 +147,10 @@ func recreateWebhook(s *site) {
 		s.awaitFailedInputs(1)
 	}
 	deployAndFail()
-	s.must(s.API.DeleteIntegration(s.t.Context(), s.name, integrationapi.DeleteRequest{}, nil))
+	s.must(s.API.Do(s.t.Context(), integrationapi.DeleteIntegration, wire.WithNameAndBody(s.name, integrationapi.DeleteRequest{})))
 	deployAndFail()
 	s.becomes("orphaned messages", "[false true]", func() (any, error) {
-		page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Service: "hook.run", Unresolved: true})
+		page, err := s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Service: "hook.run", Unresolved: true})
 		var orphaned []bool
 		for _, m := range page.Items {
 			orphaned = append(orphaned, m.Orphaned)
@@ -161,21 +162,21 @@ func recreateWebhook(s *site) {
 func pollNow(s *site) {
 	ctx := s.t.Context()
 	s.deployManaged("polled", "channel: {transport: file, connection: inbox, file: {every: 1h, settle: 0s}}")
-	s.must(s.API.PauseIntegration(ctx, s.name))
-	s.refused(s.API.RunIntegration(ctx, s.name), "is paused")
+	s.must(s.API.Do(ctx, integrationapi.PauseIntegration, wire.Name{Name: s.name}))
+	s.refused(s.API.Do(ctx, integrationapi.RunIntegration, wire.Name{Name: s.name}), "is paused")
 	s.drop("a.json", `{"n":1}`)
-	s.must(s.API.ResumeIntegration(ctx, s.name))
+	s.must(s.API.Do(ctx, integrationapi.ResumeIntegration, wire.Name{Name: s.name}))
 	s.done(1, 0, 0)
-	s.awaitChannel(api.ChannelUp)
+	s.awaitChannel(channelapi.ChannelUp)
 	s.drop("b.json", `[{"n":2},{"n":3}]`)
-	s.must(s.API.RunIntegration(ctx, s.name))
+	s.must(s.API.Do(ctx, integrationapi.RunIntegration, wire.Name{Name: s.name}))
 	s.done(2, 0, 0)
 }
 
 func pausedJob(s *site) {
 	s.deployManaged("nightly", "job: {cron: '0 0 29 2 *', payload: {id: 1}}")
-	s.must(s.API.PauseIntegration(s.t.Context(), s.name))
-	s.must(s.API.RunIntegration(s.t.Context(), s.name))
+	s.must(s.API.Do(s.t.Context(), integrationapi.PauseIntegration, wire.Name{Name: s.name}))
+	s.must(s.API.Do(s.t.Context(), integrationapi.RunIntegration, wire.Name{Name: s.name}))
 	s.done(1, 0, 0)
 	s.equal("state and next run", []any{s.summary().State, s.summary().Next.IsZero()}, "[paused true]")
 	s.saveAgain(func(save *integrationapi.SaveRequest) {
@@ -191,17 +192,16 @@ func deleteWhole(s *site) {
 	}
 	s.deployManaged("neighbor", "channel: {method: POST, path: /neighbor}", ": out", ": old.outbox")
 	s.deployManaged("old", "channel: {transport: file, connection: old.inbox}", ": out", ": old.outbox")
-	before, err := s.API.Status(ctx)
+	before, err := s.API.Call(ctx, statusapi.GetStatus, wire.None{})
 	s.must(err)
-	err = s.API.DeleteIntegration(ctx, "old", integrationapi.DeleteRequest{Expect: []string{"service/old.run"}}, new(any))
+	err = s.API.Do(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody("old", integrationapi.DeleteRequest{Expect: []string{"service/old.run"}}))
 	s.refused(err, "nothing was deleted")
-	var out integrationapi.Deletion
-	err = s.API.DeleteIntegration(ctx, "old", integrationapi.DeleteRequest{}, &out)
+	out, err := s.API.Call(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody("old", integrationapi.DeleteRequest{}))
 	s.must(err)
 	s.equal("deleted, spared, revisions", []any{out.Deleted, out.Spared, out.Revision - before.Revision}, "[[channel/old service/old.run outgoing/old.inbox] [outgoing/old.outbox] 1]")
 	s.equal("the neighbor", s.Do(http.MethodPost, "/neighbor", `{"n":1}`, "Content-Type", "application/json").Status, http.StatusOK)
 	out = integrationapi.Deletion{}
-	err = s.API.DeleteIntegration(ctx, "neighbor", integrationapi.DeleteRequest{}, &out)
+	out, err = s.API.Call(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody("neighbor", integrationapi.DeleteRequest{}))
 	s.must(err)
 	s.equal("a connection with another name", out.Spared, "[outgoing/old.outbox]")
 }
@@ -212,10 +212,9 @@ func TestStarterCodeCopiesBytes(t *testing.T) {
 	s := &site{t: t, Node: nodetest.Start(t, nodetest.Options{Settings: map[string]string{"python": testkit.Python(t)}})}
 	s.Apply(`{kind: outgoing, name: out, spec: {type: folder, folder: {root: out}}}`)
 	for _, language := range []string{"typescript", "python"} {
-		var code integrationapi.Code
-		err := s.API.StarterCode(s.t.Context(), integrationapi.CodeRequest{Name: language, Language: language, Target: "file", Connection: "out"}, &code)
+		code, err := s.API.Call(s.t.Context(), integrationapi.StarterCode, wire.WithBody(integrationapi.CodeRequest{Name: language, Language: language, Target: "file", Connection: "out"}))
 		s.must(err)
-		_, err = s.API.Deploy(s.t.Context(), client.DeployRequest{Packages: []client.Package{{Name: language, Files: code.Files}}})
+		_, err = s.API.Call(s.t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{{Name: language, Files: code.Files}}}))
 		s.must(err)
 		s.Apply(fmt.Sprintf("{kind: channel, name: %s, spec: {method: POST, path: /%[1]s, body: blob, service: %[1]s.write}}", language))
 		got := s.Do(http.MethodPost, "/"+language, "%PDF\x00\xff", "Content-Type", "application/pdf")
@@ -230,8 +229,8 @@ func TestStarterCodeCopiesBytes(t *testing.T) {
 func pausedListener(s *site) {
 	address := testkit.Address(s.t)
 	s.deployManaged("ward", fmt.Sprintf("channel: {transport: tcp, async: true, tcp: {listen: %q, framing: mllp}}", address), "  format: json\n", "  format: hl7\n")
-	s.must(s.API.PauseIntegration(s.t.Context(), s.name))
-	s.awaitChannel(api.ChannelPaused)
+	s.must(s.API.Do(s.t.Context(), integrationapi.PauseIntegration, wire.Name{Name: s.name}))
+	s.awaitChannel(channelapi.ChannelPaused)
 	testkit.Succeeds(s.t, func() error {
 		conn, err := new(net.Dialer).DialContext(s.t.Context(), "tcp", address)
 		if err != nil {
@@ -245,14 +244,14 @@ func pausedListener(s *site) {
 		return nil
 	})
 	s.equal("files while paused", s.files("ward-*"), "[]")
-	s.must(s.API.ResumeIntegration(s.t.Context(), s.name))
+	s.must(s.API.Do(s.t.Context(), integrationapi.ResumeIntegration, wire.Name{Name: s.name}))
 	s.done(1, 0, 0)
 }
 
 // warnedOf reports whether the status warns of the integration, which must have no finding.
 func (s *site) warnedOf() bool {
 	s.t.Helper()
-	status, err := s.API.Status(s.t.Context())
+	status, err := s.API.Call(s.t.Context(), statusapi.GetStatus, wire.None{})
 	s.must(err)
 	for _, f := range status.Health.Findings {
 		if strings.HasPrefix(f.Name, s.name) {

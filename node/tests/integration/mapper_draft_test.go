@@ -10,10 +10,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // draft does what the editor's page does.
@@ -51,8 +53,7 @@ func awaitRows(t *testing.T, n *nodetest.Node, connection, sql, want string) {
 // newDraft starts from an item or a source of the gallery, and has its ID as its name.
 func newDraft(t *testing.T, n *nodetest.Node, id string) *draft {
 	t.Helper()
-	var gallery integrationapi.Gallery
-	kittest.Check(t, n.API.IntegrationGallery(t.Context(), id, "Europe/Berlin", &gallery))
+	gallery := kittest.Must(n.API.Call(t.Context(), integrationapi.IntegrationGallery, integrationapi.IntegrationGalleryInput{Name: id, Zone: "Europe/Berlin"}))(t)
 	all := slices.Concat(gallery.Items, gallery.Sources)
 	start := all[slices.IndexFunc(all, func(s integrationapi.Starter) bool { return s.ID == id })]
 	if file, ok := start.Model.Source.Channel["file"].(map[string]any); ok {
@@ -67,9 +68,9 @@ func (d *draft) set(text string) {
 	kittest.Check(d.t, json.Unmarshal([]byte(text), &d.Model))
 }
 
-func (d *draft) post(action string, in, out any) {
+func (d *draft) post[In, Out any](op wire.Op[wire.Body[In], Out], in In) Out {
 	d.t.Helper()
-	kittest.Check(d.t, d.n.API.EditIntegration(d.t.Context(), action, in, out))
+	return kittest.Must(d.n.API.Call(d.t.Context(), op, wire.WithBody(in)))(d.t)
 }
 
 // has checks the JSON of a value.
@@ -89,7 +90,7 @@ func (d *draft) upload(name, content string) integrationapi.Analysis {
 
 func (d *draft) analyze(sample integrationapi.Sample, rename map[string]string) (out integrationapi.Analysis) {
 	d.t.Helper()
-	d.post("analyze", integrationapi.AnalyzeRequest{Model: d.Model, Sample: sample, Detect: true, Rename: rename}, &out)
+	out = d.post(integrationapi.AnalyzeSample, integrationapi.AnalyzeRequest{Model: d.Model, Sample: sample, Detect: true, Rename: rename})
 	d.Model, d.sample = out.Model, sample
 	return out
 }
@@ -97,7 +98,7 @@ func (d *draft) analyze(sample integrationapi.Sample, rename map[string]string) 
 func (d *draft) describe(in integrationapi.DescribeRequest) (out integrationapi.Description) {
 	d.t.Helper()
 	in.Model, in.Definitions, in.Sample = d.Model, d.Definitions, &d.sample
-	d.post("describe", in, &out)
+	out = d.post(integrationapi.DescribeTarget, in)
 	d.Model = out.Model
 	return out
 }
@@ -110,14 +111,14 @@ func (d *draft) preview() (out integrationapi.Preview) {
 			d.t.Errorf("target %d: %s", i, got.Error)
 		}
 	}
-	d.post("preview", integrationapi.PreviewRequest{Model: d.Model, Sample: &d.sample}, &out)
+	out = d.post(integrationapi.PreviewIntegration, integrationapi.PreviewRequest{Model: d.Model, Sample: &d.sample})
 	out.Files, out.Stages = nil, nil
 	return out
 }
 
 func (d *draft) save() (out integrationapi.Saved) {
 	d.t.Helper()
-	d.post("save", d.SaveRequest, &out)
+	out = d.post(integrationapi.SaveIntegration, d.SaveRequest)
 	d.SaveRequest = integrationapi.SaveRequest{Model: d.Model, Base: out.Base}
 	return out
 }
@@ -126,7 +127,7 @@ func (d *draft) dryRun() (out integrationapi.Saved) {
 	d.t.Helper()
 	in := d.SaveRequest
 	in.DryRun = true
-	d.post("save", in, &out)
+	out = d.post(integrationapi.SaveIntegration, in)
 	return out
 }
 
@@ -139,16 +140,16 @@ func (d *draft) saveFails(status int, want string) {
 
 func (d *draft) open() (out integrationapi.Opened) {
 	d.t.Helper()
-	kittest.Check(d.t, d.n.API.OpenIntegration(d.t.Context(), d.Model.Name, &out))
+	out = kittest.Must(d.n.API.Call(d.t.Context(), integrationapi.OpenIntegration, wire.Name{Name: d.Model.Name}))(d.t)
 	d.SaveRequest, d.sample = integrationapi.SaveRequest{Model: out.Model, Base: out.Base}, integrationapi.Sample{}
 	return out
 }
 
-func (d *draft) code() client.Package {
+func (d *draft) code() api.Package {
 	d.t.Helper()
-	source, err := d.n.API.Source(d.t.Context(), d.Model.Name+".run", "")
+	source, err := d.n.API.Call(d.t.Context(), serviceapi.ShowSource, serviceapi.ShowSourceInput{Name: d.Model.Name + ".run"})
 	kittest.Check(d.t, err)
-	return client.Package{Name: d.Model.Name, Files: source.Files}
+	return api.Package{Name: d.Model.Name, Files: source.Files}
 }
 
 func (d *draft) deliver(name, content string) {

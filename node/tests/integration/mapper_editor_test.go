@@ -9,9 +9,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/auditapi"
 	"signalbox.internal/node/wire/integrationapi"
 )
 
@@ -155,7 +155,7 @@ func TestEditorOnlyReads(t *testing.T) {
 	d.has(d.preview(), `"written":2`)
 	d.set(`{"steps":[{"name":"x","compute":{"expression":"misspelled + 1"}}]}`)
 	d.has(d.preview(), "is not defined")
-	log, err := n.API.Audit(t.Context(), client.AuditQuery{})
+	log, err := n.API.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{})
 	kittest.Check(t, err)
 	d.has(log, "previewIntegration", "analyzeSample")
 }

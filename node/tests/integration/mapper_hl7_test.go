@@ -38,7 +38,6 @@ func TestEditorHL7Lists(t *testing.T) {
 	d.set(`{"targets":[{"name":"t","publish":{"broker":"topic","topic":"t"},"fields":[
 		{"to":"orders[].id","value":{"from":"OBR[].OBR-1"}},{"to":"orders[].values[]","value":{"from":"OBX[].OBX-1"}},
 		{"to":"all[].order","value":{"from":"OBR[].OBR-1"}},{"to":"all[].value","value":{"from":"OBX[].OBX-1"}}]}]}`)
-	var got integrationapi.Preview
-	d.post("preview", integrationapi.PreviewRequest{Model: d.Model, Sample: &d.sample}, &got)
+	got := d.post(integrationapi.PreviewIntegration, integrationapi.PreviewRequest{Model: d.Model, Sample: &d.sample})
 	d.has(got.Data, `[{"id":"R1","values":["a","b"]},{"id":"R2","values":["c"]}]`, `{"order":"R1","value":"b"}`)
 }

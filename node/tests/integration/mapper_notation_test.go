@@ -9,14 +9,15 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/payload/xlsx/xlsxtest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 const (
@@ -77,11 +78,11 @@ func TestFileInAnotherNotation(t *testing.T) {
 			t.Fatalf("the code lists no columns:\n%s", code)
 		}
 		files["src/integration.ts"] = generate.Stamp("//", earlier)
-		source := client.Package{Name: m.Name, Files: map[string]api.File{}}
+		source := api.Package{Name: m.Name, Files: map[string]api.File{}}
 		for name, text := range files {
 			source.Files[name] = api.File{Text: text}
 		}
-		_, err := b.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{source}})
+		_, err := b.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{source}}))
 		kittest.Check(t, err)
 		b.expect(t, m, englishInvoices, "has another notation", "")
 		b.expect(t, m, germanInvoices, "", germanRows)

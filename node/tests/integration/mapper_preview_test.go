@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/nodetest"
 )
@@ -44,7 +44,7 @@ func TestPreviewSample(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			in := rehearse.SampleRequest{Channel: json.RawMessage(`{"service": "p.run", ` + c.channel + `}`), Sample: []byte(c.sample)}
 			if c.code != "" {
-				in.Package = new(client.NewPackage("p", map[string][]byte{"main.ts": fmt.Appendf(nil, `import { service, t } from "@signalbox/sdk";
+				in.Package = new(api.NewPackage("p", map[string][]byte{"main.ts": fmt.Appendf(nil, `import { service, t } from "@signalbox/sdk";
 					export const run = service({ name: "p.run", input: t.array(t.object({ a: t.decimal(), b: t.string() })), handle: (ctx, rows) => %s });`, c.code)}))
 			}
 			status, got := admin(t, n, "channels/preview", in)

@@ -7,9 +7,14 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/topicapi"
+	"signalbox.internal/node/wire/trialapi"
 )
 
 func TestEditorRepairsChangedInput(t *testing.T) {
@@ -44,7 +49,7 @@ func TestEditorRepairsChangedInput(t *testing.T) {
 	awaitRows(t, n, "file-to-table.db", "SELECT * FROM file_to_table", `[{"zip":"01069","email":"b@example.com"}]`)
 
 	for live, want := range map[bool]string{false: `"outcome":"blocked"`, true: `"outcome":"done"`} {
-		tried, err := n.API.TryPackage(t.Context(), client.TrialRequest{Package: d.code(), Service: "file-to-table.run", Input: []byte(`"zip;eMail\n1;x"`), Live: live})
+		tried, err := n.API.Call(t.Context(), trialapi.TryPackage, wire.WithBody(trialapi.TrialRequest{Package: d.code(), Service: "file-to-table.run", Input: []byte(`"zip;eMail\n1;x"`), Live: live}))
 		kittest.Check(t, err)
 		d.has(tried, want)
 	}
@@ -72,13 +77,12 @@ func TestEditorRespectsACreatedTable(t *testing.T) {
 	d.has(d.dryRun(), `"changes":[],"files":[]`)
 
 	d.set(`{"targets":[{"sql":{"mode":"upsert","key":["zip"]},"fields":[{"type":"text","guessed":false},{"to":"file","value":{"from":"$meta.file"}}]}]}`)
-	var preview integrationapi.Preview
-	d.post("preview", integrationapi.PreviewRequest{Model: d.Model, Sample: &integrationapi.Sample{Message: rejected.Items[0].ID}}, &preview)
+	preview := d.post(integrationapi.PreviewIntegration, integrationapi.PreviewRequest{Model: d.Model, Sample: &integrationapi.Sample{Message: rejected.Items[0].ID}})
 	d.has([]any{preview.Problems, preview.Data}, "column_type_differs", "column_absent", "key_not_unique", `"rejected":1`)
 
 	d.Model.Targets[0].SQL.Table = "places"
 	d.save()
-	tried, err := n.API.TryPackage(t.Context(), client.TrialRequest{Package: d.code(), Message: rejected.Items[0].ID, Live: true})
+	tried, err := n.API.Call(t.Context(), trialapi.TryPackage, wire.WithBody(trialapi.TrialRequest{Package: d.code(), Message: rejected.Items[0].ID, Live: true}))
 	kittest.Check(t, err)
 	d.has(tried, `"outcome":"done"`)
 	awaitRows(t, n, "file-to-table.db", "SELECT * FROM places", `[{"zip":"01067","file":"b.xml"}]`)
@@ -89,11 +93,11 @@ func TestEditorRegeneratesAReleasedMapping(t *testing.T) {
 	n := editorNode(t)
 	var released struct {
 		Input       string
-		Package     client.Package
+		Package     api.Package
 		Definitions []integrationapi.NewDefinition
 	}
 	kittest.Check(t, json.Unmarshal(read(t, "../../../build/released/3e6959c/mapper/sql.json"), &released))
-	_, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{released.Package}})
+	_, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{released.Package}}))
 	kittest.Check(t, err)
 	for _, def := range released.Definitions {
 		n.Apply(kittest.JSON(t, def))
@@ -139,8 +143,8 @@ func TestEditorOverwritesNothingUnasked(t *testing.T) {
 	}
 
 	code := d.code()
-	code.Files["NOTES.md"], code.Files["src/main.ts"] = client.File{Text: "my notes"}, client.File{Text: code.Files["src/main.ts"].Text + "// my change\n"}
-	_, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{code}})
+	code.Files["NOTES.md"], code.Files["src/main.ts"] = api.File{Text: "my notes"}, api.File{Text: code.Files["src/main.ts"].Text + "// my change\n"}
+	_, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{code}}))
 	kittest.Check(t, err)
 	d.saveFails(409, "has changed since")
 	d.has(d.open(), `"edited":["src/main.ts"]`)
@@ -155,7 +159,7 @@ func TestEditorOverwritesNothingUnasked(t *testing.T) {
 
 func (d *draft) changeChannel(settings string) {
 	d.t.Helper()
-	channel, err := d.n.API.Definition(d.t.Context(), "channel", d.Model.Name)
+	channel, err := d.n.API.Call(d.t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: d.Model.Name})
 	kittest.Check(d.t, err)
 	var spec map[string]any
 	kittest.Check(d.t, json.Unmarshal(channel.Spec, &spec))
@@ -177,7 +181,7 @@ func TestEditorChangesTheSource(t *testing.T) {
 	}
 	d.Model.OnInvalid = "fail"
 	d.save()
-	_, err := n.API.Publish(t.Context(), "in", client.Publish{Body: []byte(`{"message":"A"}`)})
+	_, err := n.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("in", topicapi.Publish{Body: []byte(`{"message":"A"}`)}))
 	kittest.Check(t, err)
 	d.set(`{"source":{"channel":null,"job":{"interval":"1h","payload":{"message":"B"}}}}`)
 	d.has(d.dryRun().Backlog, "1 waiting message")

@@ -12,9 +12,11 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // The names of the table and of one column contain the quotes and placeholders of every dialect.
@@ -116,11 +118,11 @@ func checkCatalog(t *testing.T, n *nodetest.Node, driver string) {
 
 func deployGenerated(t *testing.T, n *nodetest.Node, driver string) {
 	t.Helper()
-	generated := client.NewPackage("prices", map[string][]byte{
+	generated := api.NewPackage("prices", map[string][]byte{
 		"src/main.ts": read(t, filepath.Join("testdata", "mapper", driver, "main.ts")), "src/mapping.ts": read(t, "testdata/mapper/mapping.ts"),
 		"src/convert.ts": read(t, "testdata/mapper/convert.ts"),
 	})
-	_, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{generated}})
+	_, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{generated}}))
 	kittest.Check(t, err)
 	kittest.Define(t, n, "channel", "prices", json.RawMessage(read(t, "testdata/mapper/channel.json")))
 	n.Deploy("count", `import { service } from "@signalbox/sdk";

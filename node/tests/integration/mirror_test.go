@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/channelapi"
@@ -59,7 +58,7 @@ func (m mirrorSite) finished(want any) {
 func (m mirrorSite) awaitTodo(kinds ...string) (items []todoapi.TodoItem) {
 	m.t.Helper()
 	testkit.Succeeds(m.t, func() error {
-		list, err := client.Call(m.t.Context(), m.API, todoapi.ListTodoWithContent, wire.None{})
+		list, err := m.API.Call(m.t.Context(), todoapi.ListTodoWithContent, wire.None{})
 		items = slices.DeleteFunc(list.Items, func(item todoapi.TodoItem) bool { return item.Service != m.name+".run" })
 		if err != nil || !slices.EqualFunc(items, kinds, func(item todoapi.TodoItem, kind string) bool { return item.Kind == kind }) {
 			return fmt.Errorf("got the items %+v, %w; want %v", items, err, kinds)
@@ -80,12 +79,12 @@ func (m mirrorSite) asked(reason string, absent int64) integrationapi.Removal {
 }
 
 func (m mirrorSite) decision(r integrationapi.Removal) wire.NameAndBody[integrationapi.RemovalDecision] {
-	return wire.NameAndBody[integrationapi.RemovalDecision]{Name: m.name, Body: integrationapi.RemovalDecision{ID: r.ID}}
+	return wire.WithNameAndBody(m.name, integrationapi.RemovalDecision{ID: r.ID})
 }
 
 func (m mirrorSite) confirm(r integrationapi.Removal, outcome string) {
 	m.t.Helper()
-	out, err := client.Call(m.t.Context(), m.API, integrationapi.ConfirmRemoval, m.decision(r))
+	out, err := m.API.Call(m.t.Context(), integrationapi.ConfirmRemoval, m.decision(r))
 	if err != nil || out.Outcome != outcome {
 		m.t.Fatalf("the confirmation returned %+v, %v; want %s", out, err, outcome)
 	}
@@ -105,7 +104,7 @@ func TestMirror(t *testing.T) {
 func mirrorSample(s *site, db database) {
 	m := deployMirror(s, db)
 	sample := channelapi.ChannelMessage{File: "a.csv", Content: []byte(stockFile("1,1 2,1 3,1")), Sample: true}
-	_, err := client.Call(s.t.Context(), s.API, channelapi.SendMessage, wire.NameAndBody[channelapi.ChannelMessage]{Name: s.name, Body: sample})
+	_, err := s.API.Call(s.t.Context(), channelapi.SendMessage, wire.WithNameAndBody(s.name, sample))
 	s.must(err)
 	m.finished(integrationapi.NotRemovedSample)
 	m.has("1 2 3 4")
@@ -124,7 +123,7 @@ func mirrorAsks(s *site, db database) {
 	s.drop("2.csv", stockFile("1,1 2,1 3,1 4,1"))
 	m.finished(0)
 	m.awaitTodo()
-	_, err := client.Call(s.t.Context(), s.API, integrationapi.ConfirmRemoval, m.decision(late))
+	_, err := s.API.Call(s.t.Context(), integrationapi.ConfirmRemoval, m.decision(late))
 	kittest.WantProblem(s.t, err, http.StatusConflict, "a later run")
 	m.has("1 2 3 4")
 

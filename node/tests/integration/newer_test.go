@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
 )
 
@@ -134,9 +134,9 @@ func lateFileKeepsItsEvents(s *site) {
 	shop.refuse("", 0)
 	s.drop("2.csv", "sku,price\nA,2\n")
 	s.done(1, 0, 0)
-	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}, Key: "held"}), "refused", 1, true)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: []string{id}, Key: "held"}), "refused", 1, true)
 	s.shopHas(shop, "A=2 +A=2 B=1 +A=1 +B=1")
-	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}, OverwriteNewer: true}), "done", 1, false)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: []string{id}, OverwriteNewer: true}), "done", 1, false)
 	s.shopHas(shop, "A=2 +A=2 B=1 +A=1 +B=1 A=1")
 }
 
@@ -150,7 +150,7 @@ func unchangedRecordIsNewer(s *site) {
 	id := s.deadLetter()
 	s.drop("2.csv", "sku,price\nA,5\n")
 	s.done(0, 1, 0)
-	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}, Input: new("sku,price\nA,7\nB,7\n")}), "refused", 1, true)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: []string{id}, Input: new("sku,price\nA,7\nB,7\n")}), "refused", 1, true)
 	s.shopHas(shop, "A=5 B=7")
 }
 
@@ -161,7 +161,7 @@ func failedRequestIsOlder(s *site) {
 	id := s.deadLetter()
 	shop.refuse("", 0)
 	s.sendPrices(http.StatusOK, "A=2")
-	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}}), "refused", 1, true)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: []string{id}}), "refused", 1, true)
 	s.shopHas(shop, "A=2 B=1")
 }
 
@@ -173,7 +173,7 @@ func unconfirmedRequestIsNewer(s *site, name string, parts ...[]string) {
 	shop.before.Store(new(func(string) int { panic(http.ErrAbortHandler) }))
 	s.sendPrices(http.StatusBadGateway, "A=2")
 	shop.refuse("", 0)
-	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}}), "refused", 1, true)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: []string{id}}), "refused", 1, true)
 	s.shopHas(shop, "B=1")
 }
 
@@ -189,13 +189,13 @@ func heldRetryStaysListed(s *site) {
 	s.sendPrices(http.StatusOK, "A=2")
 	s.equal("status of the retry", send(), http.StatusUnprocessableEntity)
 	s.becomes("the error code in To do", todoapi.CodeHeldBack, func() (any, error) {
-		groups, err := s.API.FailureGroups(s.t.Context(), client.FailureGroupQuery{Service: "retried.run"})
+		groups, err := s.API.Call(s.t.Context(), messageapi.ListFailureGroups, messageapi.FailureGroupQuery{Service: "retried.run"})
 		if err != nil || len(groups.Items) != 1 {
 			return groups, err
 		}
 		return groups.Items[0].Sample.Code, nil
 	})
-	s.resentAs(s.resendOne(client.Resend{IDs: s.hasUnresolved(1), OverwriteNewer: true}), "done", 1, false)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: s.hasUnresolved(1), OverwriteNewer: true}), "done", 1, false)
 	s.shopHas(shop, "A=2 A=1")
 	s.hasUnresolved(0)
 }
@@ -242,8 +242,8 @@ func queueHoldsBack(s *site, name string, parts ...[]string) {
 	s.sendPrices(http.StatusOK, "A=20")
 	s.shopHas(shop, "A=20")
 	shop.refuse("", 0)
-	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}}), "refused", 1, true)
-	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}, OverwriteNewer: true}), "done", 1, false)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: []string{id}}), "refused", 1, true)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: []string{id}, OverwriteNewer: true}), "done", 1, false)
 	s.sendPrices(http.StatusOK, "A=20")
 	s.shopHas(shop, "A=20 A=10 A=20")
 }

@@ -12,9 +12,13 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -68,7 +72,7 @@ func TestNewerInputWinsOnThreeNodes(t *testing.T) {
 	id := sites[1].deadLetter()
 	shop.refuse("", 0)
 	sites[0].sendPrices(http.StatusOK, "A=2")
-	sites[1].resentAs(sites[1].resendOne(client.Resend{IDs: []string{id}}), "refused", 1, true)
+	sites[1].resentAs(sites[1].resendOne(messageapi.Resend{IDs: []string{id}}), "refused", 1, true)
 	sites[0].shopHas(shop, "A=2 B=1")
 
 	// The sender gives up on a request that waits for its turn, and sends a newer one to another node.
@@ -103,7 +107,7 @@ func TestNewerInputWinsOnThreeNodes(t *testing.T) {
 	proceed()
 	sender.Wait()
 	sites[0].shopHas(shop, "B=1 A=2")
-	sites[0].resentAs(sites[0].resendOne(client.Resend{IDs: []string{id}}), "refused", 1, true)
+	sites[0].resentAs(sites[0].resendOne(messageapi.Resend{IDs: []string{id}}), "refused", 1, true)
 	sites[0].shopHas(shop, "B=1 A=2 C=1")
 }
 
@@ -128,10 +132,10 @@ func TestResendWaitsForAnInterruptedFile(t *testing.T) {
 
 	_, s = siteOn(t, binary, dir)
 	s.name = "killed"
-	s.equal("the outcome while the file waits", s.resendOne(client.Resend{IDs: []string{id}, Key: "early"}).Outcome, "failed")
+	s.equal("the outcome while the file waits", s.resendOne(messageapi.Resend{IDs: []string{id}, Key: "early"}).Outcome, "failed")
 	kittest.Must(s.signalbox("signalbox integrations resume killed"))(t)
 	s.await("done")
-	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}}), "refused", 1, true)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: []string{id}}), "refused", 1, true)
 	s.shopHas(shop, "C=1 D=1 A=2 B=2 B=2")
 }
 
@@ -146,7 +150,7 @@ func TestRetryAfterANodeWithoutTheODB(t *testing.T) {
 	s.deploySignUps([]*nodetest.Node{s.Node})
 	fleet.Level("the deployment")
 	testkit.Eventually(t, "three nodes vote", func() bool {
-		group, err := s.API.ODBGroup(t.Context())
+		group, err := s.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		return err == nil && group.Spare == 1
 	})
 	const identified = `{"company":"Bolt","person":"Bob","age":1}`
@@ -169,7 +173,7 @@ func TestRetryAfterANodeWithoutTheODB(t *testing.T) {
 	fleet.Boxes[1].Freeze()
 	fleet.Boxes[2].Freeze()
 	testkit.Eventually(t, "the ODB is unavailable", func() bool {
-		status, err := s.API.Status(t.Context())
+		status, err := s.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		return err == nil && status.ODB.State != "up"
 	})
 	s.equal("status without an ID", s.signUp(s.Node, signUp), http.StatusServiceUnavailable)
@@ -178,8 +182,8 @@ func TestRetryAfterANodeWithoutTheODB(t *testing.T) {
 	fleet.Boxes[1].Thaw()
 	fleet.Boxes[2].Thaw()
 	testkit.Eventually(t, "the others have the ODB", func() bool {
-		_, err := sites[1].API.CreateJoinToken(t.Context(), client.CreateJoinToken{})
-		status, statusErr := sites[1].API.Status(t.Context())
+		_, err := sites[1].API.Call(t.Context(), joinapi.CreateJoinTokenOp, wire.WithBody(joinapi.CreateJoinToken{}))
+		status, statusErr := sites[1].API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		return err == nil && statusErr == nil && status.ODB.State == "up"
 	})
 	s.equal("status of the retry without an ID", s.signUp(sites[1].Node, signUp), http.StatusOK)
@@ -191,7 +195,7 @@ func TestRetryAfterANodeWithoutTheODB(t *testing.T) {
 	outcomes := map[string]int{}
 	for _, id := range s.hasUnresolved(2) {
 		testkit.Eventually(t, "the resend has the ODB", func() bool {
-			got := s.resendOne(client.Resend{IDs: []string{id}, Key: odb.NewID()})
+			got := s.resendOne(messageapi.Resend{IDs: []string{id}, Key: odb.NewID()})
 			outcomes[fmt.Sprint(got.Outcome, " ", got.Held)]++
 			return got.Outcome != "failed"
 		})

@@ -16,11 +16,13 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector/mail"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // The parts of testdata/export.yaml.
@@ -59,10 +61,10 @@ func (s *site) failJob(reason string) {
 func (s *site) failedRun() (id string) {
 	s.t.Helper()
 	testkit.Succeeds(s.t, func() error {
-		page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Service: s.name + ".run", Unresolved: true})
-		i := slices.IndexFunc(page.Items, func(m client.Message) bool { return m.Code != "record_rejected" })
+		page, err := s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Service: s.name + ".run", Unresolved: true})
+		i := slices.IndexFunc(page.Items, func(m messageapi.Message) bool { return m.Code != "record_rejected" })
 		if i < 0 {
-			runs, _ := s.API.Runs(s.t.Context(), client.RunQuery{Job: s.name})
+			runs, _ := s.API.Call(s.t.Context(), jobapi.ListRuns, jobapi.ListRunsInput{Job: s.name})
 			return fmt.Errorf("got the unresolved messages %+v, %w, and the runs %+v; want a failed run", page.Items, err, runs.Items)
 		}
 		id = page.Items[i].ID
@@ -199,7 +201,7 @@ func TestOrderAfterUpgrade(t *testing.T) {
 	_, s = up(kittest.Binary(t))
 	s.name = "early"
 	s.failed("wrote rows of this run to mark before it delivered them to api")
-	_, err := s.API.Discard(t.Context(), client.Discard{IDs: []string{s.failedRun()}}) // no retry is pending
+	_, err := s.API.Call(t.Context(), messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{IDs: []string{s.failedRun()}})) // no retry is pending
 	s.must(err)
 	s.name = "intact"
 	api.accept("2")

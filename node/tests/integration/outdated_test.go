@@ -8,9 +8,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
 )
 
@@ -22,13 +21,13 @@ func (s *site) deployPrices(db database, name string, replacements ...string) {
 	s.deploy("prices", append(replacements, "name: prices\nsource", "name: "+name+"\nsource")...)
 }
 
-func (s *site) correctPrice(id, sku, price string, holds bool) client.Resent {
+func (s *site) correctPrice(id, sku, price string, holds bool) messageapi.Resent {
 	s.t.Helper()
 	input := `{"sku":"` + sku + `","price":"` + price + `"}`
-	return s.resendOne(client.Resend{IDs: []string{id}, Input: &input, OverwriteNewer: !holds})
+	return s.resendOne(messageapi.Resend{IDs: []string{id}, Input: &input, OverwriteNewer: !holds})
 }
 
-func (s *site) resentAs(got client.Resent, outcome string, outdated int, held bool) {
+func (s *site) resentAs(got messageapi.Resent, outcome string, outdated int, held bool) {
 	s.t.Helper()
 	if got.Outcome != outcome || got.Outdated != outdated || got.Held != held || got.MayBeOutdated {
 		s.t.Fatalf("got %+v; want %s with %d outdated records, held: %t", got, outcome, outdated, held)
@@ -52,10 +51,10 @@ func holdCorrection(s *site, db database) {
 	s.drop("1.csv", "sku,price\nA,x\nB,1\nB,x\nC,x\nC,3\n")
 	s.done(2, 0, 3)
 	a, b, c := s.rejected(2, "x"), s.rejected(4, "x"), s.rejected(5, "x")
-	s.equal("the warning before later input", s.resendOne(client.Resend{IDs: []string{a}, DryRun: true}).Warning, "")
+	s.equal("the warning before later input", s.resendOne(messageapi.Resend{IDs: []string{a}, DryRun: true}).Warning, "")
 	s.drop("2.csv", "sku,price\nA,20\n")
 	s.done(1, 0, 0)
-	if plan := s.resendOne(client.Resend{IDs: []string{a}, DryRun: true, OverwriteNewer: true}); !plan.MayBeOutdated || !strings.Contains(plan.Warning, "overwrite newer") {
+	if plan := s.resendOne(messageapi.Resend{IDs: []string{a}, DryRun: true, OverwriteNewer: true}); !plan.MayBeOutdated || !strings.Contains(plan.Warning, "overwrite newer") {
 		s.t.Errorf("got the dry run %+v; want a warning", plan)
 	}
 	s.resentAs(s.correctPrice(a, "A", "10", true), "refused", 1, true)
@@ -98,12 +97,12 @@ func holdPartOfFile(s *site, db database) {
 	s.drop("2.csv", "sku,price\nA,2\nC,2\n")
 	s.done(2, 0, 0)
 	corrected := "sku,price\nA,1\nB,1\nC,1\n"
-	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}, Key: "held", Input: &corrected, SkipOutdated: true}), "refused", 2, true)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: []string{id}, Key: "held", Input: &corrected, SkipOutdated: true}), "refused", 2, true)
 	s.hasRows(db, allPrices, "A,2", "B,1", "C,2")
 	s.deadLetter()
 	s.awaitHeldGroup()
 	s.exec(db, "UPDATE prices SET price = 5 WHERE sku = 'B'")
-	s.resentAs(s.resendOne(client.Resend{IDs: []string{id}, Input: &corrected, OverwriteNewer: true}), "done", 2, false)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: []string{id}, Input: &corrected, OverwriteNewer: true}), "done", 2, false)
 	s.hasRows(db, allPrices, "A,1", "B,5", "C,1")
 }
 
@@ -118,7 +117,7 @@ func holdMovedFile(s *site, db database) {
 	s.deploy("prices", "name: prices\nsource", "name: moved\nsource")
 	s.must(os.Rename(filepath.Join(s.in, "failed", "1.csv"), filepath.Join(s.in, "1.csv")))
 	s.becomes("the error of the file", "true", func() (any, error) {
-		page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Channel: s.name, Unresolved: true})
+		page, err := s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: s.name, Unresolved: true})
 		return len(page.Items) == 1 && strings.Contains(page.Items[0].Error, "1 record was held back"), err
 	})
 	s.hasRows(db, allPrices, "A,2", "B,1")
@@ -126,9 +125,9 @@ func holdMovedFile(s *site, db database) {
 
 func (s *site) awaitHeldGroup() {
 	s.t.Helper()
-	isHeld := func(g api.FailureGroup) bool { return g.Sample.Code == todoapi.CodeHeldBack }
+	isHeld := func(g messageapi.FailureGroup) bool { return g.Sample.Code == todoapi.CodeHeldBack }
 	testkit.Eventually(s.t, "the held message has its own failure group", func() bool {
-		groups, err := s.API.FailureGroups(s.t.Context(), api.FailureGroupQuery{})
+		groups, err := s.API.Call(s.t.Context(), messageapi.ListFailureGroups, messageapi.FailureGroupQuery{})
 		return err == nil && slices.ContainsFunc(groups.Items, isHeld)
 	})
 }

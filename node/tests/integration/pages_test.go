@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/jobapi"
 )
 
 func TestRunNowIsRefusedBeforeARetry(t *testing.T) {
@@ -16,8 +18,8 @@ func TestRunNowIsRefusedBeforeARetry(t *testing.T) {
 	s.deploy("pages", "paging:", "#", "retries: 0", "retries: 1, backoff: 1h")
 	s.runJob()
 	testkit.Eventually(t, "the run waits for its retry", func() bool {
-		runs, err := s.API.Runs(t.Context(), client.RunQuery{Job: s.name})
-		return err == nil && slices.ContainsFunc(runs.Items, func(r client.Run) bool { return r.State == "planned" && r.Attempt > 0 })
+		runs, err := s.API.Call(t.Context(), jobapi.ListRuns, jobapi.ListRunsInput{Job: s.name})
+		return err == nil && slices.ContainsFunc(runs.Items, func(r jobapi.Run) bool { return r.State == "planned" && r.Attempt > 0 })
 	})
-	s.refused(s.API.RunIntegration(t.Context(), s.name), "will be retried")
+	s.refused(s.API.Do(t.Context(), integrationapi.RunIntegration, wire.Name{Name: s.name}), "will be retried")
 }

@@ -13,13 +13,16 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // route saves an integration that forwards HL7 messages to targets with queues, and returns the address of its source.
@@ -43,7 +46,7 @@ func (s *site) saveYAML(text string) {
 	s.t.Helper()
 	m, err := generate.Parse([]byte(text))
 	s.must(err)
-	_, err = client.Call(s.t.Context(), s.API, integrationapi.SaveIntegration, wire.Body[integrationapi.SaveRequest]{Body: integrationapi.SaveRequest{Model: m}})
+	_, err = s.API.Call(s.t.Context(), integrationapi.SaveIntegration, wire.WithBody(integrationapi.SaveRequest{Model: m}))
 	s.must(err)
 	s.name = m.Name
 }
@@ -51,11 +54,10 @@ func (s *site) saveYAML(text string) {
 // edit opens the integration, and saves it after a change.
 func (s *site) edit(change func(in *integrationapi.SaveRequest)) (integrationapi.Saved, error) {
 	s.t.Helper()
-	var opened integrationapi.Opened
-	s.must(s.API.OpenIntegration(s.t.Context(), s.name, &opened))
+	opened := kittest.Must(s.API.Call(s.t.Context(), integrationapi.OpenIntegration, wire.Name{Name: s.name}))(s.t)
 	in := integrationapi.SaveRequest{Model: opened.Model, Base: opened.Base}
 	change(&in)
-	return client.Call(s.t.Context(), s.API, integrationapi.SaveIntegration, wire.Body[integrationapi.SaveRequest]{Body: in})
+	return s.API.Call(s.t.Context(), integrationapi.SaveIntegration, wire.WithBody(in))
 }
 
 // queueIs waits for a target's state and its numbers of waiting, delivered and rejected messages.
@@ -73,7 +75,7 @@ func (s *site) queueIs(target, want string) {
 
 func (s *site) controlQueue(op wire.Op[integrationapi.QueueInput, wire.None], queue string) {
 	s.t.Helper()
-	_, err := client.Call(s.t.Context(), s.API, op, integrationapi.QueueInput{Name: s.name, Queue: queue})
+	_, err := s.API.Call(s.t.Context(), op, integrationapi.QueueInput{Name: s.name, Queue: queue})
 	s.must(err)
 }
 
@@ -126,9 +128,9 @@ func queueOutage(s *site) {
 	})
 
 	s.controlQueue(integrationapi.PauseTargetQueue, "ris")
-	s.must(s.API.PauseIntegration(s.t.Context(), s.name))
+	s.must(s.API.Do(s.t.Context(), integrationapi.PauseIntegration, wire.Name{Name: s.name}))
 	s.queueIs("billing", "paused 0 30 0")
-	s.must(s.API.ResumeIntegration(s.t.Context(), s.name))
+	s.must(s.API.Do(s.t.Context(), integrationapi.ResumeIntegration, wire.Name{Name: s.name}))
 	s.queueIs("billing", "active 0 30 0")
 	s.queueIs("ris", "paused 0 30 0")
 	lab.listen(s)
@@ -149,15 +151,15 @@ func queueRejections(s *site) {
 	kittest.WantText(s.t, todo, "rejections.queue.skips", "rejections.queue.stops", `"action":"correct"`)
 	first, rest, _ := strings.Cut(todo, `"reason":"queue_stopped"`)
 	s.equal("only the stopped queue says so, and is first", []any{strings.Count(first, `"subject"`), strings.Contains(first, "queue.stops"), strings.Contains(rest, "queue_stopped")}, "[1 true false]")
-	overtaken := s.resendOne(client.Resend{IDs: []string{s.failedIn("skips")}, DryRun: true})
+	overtaken := s.resendOne(messageapi.Resend{IDs: []string{s.failedIn("skips")}, DryRun: true})
 	kittest.WantText(s.t, overtaken.Warning, "later input has written records")
 
 	id := s.failedIn("stops")
-	s.equal("the warning for a stopped receiver", s.resendOne(client.Resend{IDs: []string{id}, DryRun: true}).Warning, "")
-	again, err := s.API.Resend(s.t.Context(), client.Resend{IDs: []string{id}})
+	s.equal("the warning for a stopped receiver", s.resendOne(messageapi.Resend{IDs: []string{id}, DryRun: true}).Warning, "")
+	again, err := s.API.Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{id}}))
 	s.must(err)
 	kittest.WantText(s.t, again.Items[0].Error, "unknown ward")
-	editable, err := s.API.Resend(s.t.Context(), client.Resend{IDs: []string{id}, Edit: true, DryRun: true})
+	editable, err := s.API.Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{id}, Edit: true, DryRun: true}))
 	s.must(err)
 	s.receives("after a failed resend", stops, "1")
 	s.resend(id, strings.Replace(editable.Items[0].Editable.Text, `"Jo"`, `"Joe"`, 1))
@@ -175,14 +177,14 @@ func queueUnknownOutcome(s *site) {
 	s.receives("other", other, "1 2 3 4")
 	s.queueIs("silent", "stopped 2 1 1")
 	id := s.failedIn("silent")
-	correction := strings.Replace(s.tryResend(id, client.Resend{Edit: true, DryRun: true}).Editable.Text, `"Jo"`, `"Joe"`, 1)
-	kittest.WantText(s.t, s.tryResend(id, client.Resend{Input: &correction}).Error, "settle or release")
+	correction := strings.Replace(s.tryResend(id, messageapi.Resend{Edit: true, DryRun: true}).Editable.Text, `"Jo"`, `"Joe"`, 1)
+	kittest.WantText(s.t, s.tryResend(id, messageapi.Resend{Input: &correction}).Error, "settle or release")
 	s.receives("before the decision", silent, "1 2")
-	lost, err := s.API.OnceRecords(s.t.Context(), client.OnceQuery{Lost: true})
+	lost, err := s.API.Call(s.t.Context(), outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true})
 	if err != nil || len(lost.Items) != 1 {
 		s.t.Fatalf("got the unknown outcomes %+v, %v; want one", lost, err)
 	}
-	_, err = s.API.SettleOnce(s.t.Context(), client.OnceDecision{Key: lost.Items[0].Key})
+	_, err = s.API.Call(s.t.Context(), outcomeapi.SettleOnce, wire.WithBody(outcomeapi.OnceDecision{Key: lost.Items[0].Key}))
 	s.must(err)
 	s.receives("after the decision", silent, "1 2 3 4")
 }
@@ -193,16 +195,16 @@ func queueUnknownCorrection(s *site, decision, want string) {
 	s.feed(s.route(decision, "", decision+", on_reject: stop, hl7: {on_no_ack: wait}"), 1, 3)
 	s.queueIs(decision, "stopped 1 1 1")
 	id := s.failedIn(decision)
-	original := s.tryResend(id, client.Resend{Edit: true, DryRun: true}).Editable.Text
+	original := s.tryResend(id, messageapi.Resend{Edit: true, DryRun: true}).Editable.Text
 	for _, name := range []string{`"Joe"`, `"Jim"`} { // the second correction is not sent
 		correction := strings.Replace(original, `"Jo"`, name, 1)
-		kittest.WantText(s.t, s.tryResend(id, client.Resend{Input: &correction}).Error, "settle or release")
+		kittest.WantText(s.t, s.tryResend(id, messageapi.Resend{Input: &correction}).Error, "settle or release")
 	}
-	decide := s.API.SettleOnce
+	decide := outcomeapi.SettleOnce
 	if decision == "released" {
-		decide = s.API.ReleaseOnce
+		decide = outcomeapi.ReleaseOnce
 	}
-	decided, err := decide(s.t.Context(), s.unknownOn(decision))
+	decided, err := s.API.Call(s.t.Context(), decide, wire.WithBody(s.unknownOn(decision)))
 	if err != nil || len(decided.Resent) != 1 || decided.Resent[0].Outcome != "done" {
 		s.t.Fatalf("the decision returned %+v, %v; want one resolved message", decided, err)
 	}
@@ -223,7 +225,7 @@ func queueChanges(s *site) {
 	kittest.WantProblem(s.t, err, http.StatusConflict, "3 waiting messages")
 	_, err = s.edit(func(in *integrationapi.SaveRequest) { in.Model.Targets = in.Model.Targets[1:] })
 	kittest.WantProblem(s.t, err, http.StatusConflict, "changes.queue.first")
-	kittest.WantProblem(s.t, s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{}, nil), http.StatusConflict, "6 waiting messages")
+	kittest.WantProblem(s.t, s.API.Do(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody(s.name, integrationapi.DeleteRequest{})), http.StatusConflict, "6 waiting messages")
 	_, err = s.edit(func(in *integrationapi.SaveRequest) { in.Model.Targets[0].Name = "renamed" })
 	s.must(err)
 	s.feed(address, 4, 5)
@@ -233,14 +235,13 @@ func queueChanges(s *site) {
 
 	_, err = s.edit(func(in *integrationapi.SaveRequest) { in.Model.Targets = in.Model.Targets[1:] })
 	s.must(err)
-	project, err := s.API.PartialProject(ctx, "channel/changes")
+	project, err := s.API.Call(ctx, projectapi.ExportProject, projectapi.ExportProjectInput{Definition: []string{"channel/changes"}})
 	s.must(err)
 	kittest.WantText(s.t, fmt.Sprint(project.Definitions), "{channel changes.queue.second ", "{outgoing second ")
 	second.listen(s)
 	s.receives("the remaining receiver", second, "1 2 3 4 5")
 	s.queueIs("second", "active 0 5 0")
-	var deletion integrationapi.Deletion
-	s.must(s.API.DeleteIntegration(ctx, s.name, integrationapi.DeleteRequest{}, &deletion))
+	deletion := kittest.Must(s.API.Call(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody(s.name, integrationapi.DeleteRequest{})))(s.t)
 	s.equal("deleted", deletion.Deleted, "[channel/changes channel/changes.queue.second service/changes.run service/changes.queue.second]")
 }
 
@@ -251,14 +252,13 @@ func queueRedirected(s *site) {
 	s.feed(s.route("redirected", "", "former", "steady"), 1, 2)
 	s.queueIs("former", "blocked 2 0 0")
 	s.queueIs("steady", "blocked 2 0 0")
-	var opened integrationapi.Opened
-	s.must(s.API.OpenIntegration(s.t.Context(), s.name, &opened))
+	opened := kittest.Must(s.API.Call(s.t.Context(), integrationapi.OpenIntegration, wire.Name{Name: s.name}))(s.t)
 	opened.Model.Targets[0].Connection = "latter"
 	changed := api.NewPackage(s.name, nil)
 	for name, text := range generate.Generate(opened.Model).Files {
 		changed.Files[name] = api.NewFile([]byte(text))
 	}
-	plan, err := s.API.Plan(s.t.Context(), api.PlanRequest{Packages: []api.Package{changed}})
+	plan, err := s.API.Call(s.t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Packages: []api.Package{changed}}))
 	s.must(err)
 	warnings := fmt.Sprint(plan.Packages[0].Warnings)
 	kittest.WantText(s.t, warnings, "2 waiting messages for connection former to connection latter")
@@ -360,7 +360,7 @@ func TestStoppedQueueOnThreeNodes(t *testing.T) {
 	s := newSiteWith(t, nodetest.Options{Settings: map[string]string{"network": "bench", "odb": "replicated"}})
 	nodes := []*nodetest.Node{s.Node}
 	for _, name := range []string{"second", "third"} {
-		nodes = append(nodes, nodetest.Join(t, name, s.JoinToken(client.CreateJoinToken{}).Token))
+		nodes = append(nodes, nodetest.Join(t, name, s.JoinToken(joinapi.CreateJoinToken{}).Token))
 	}
 	kittest.AwaitMembers(t, nodes...)
 	strict, other := s.newQueueReceiver("strict", ""), s.newQueueReceiver("other", "")
@@ -382,7 +382,7 @@ func TestStoppedQueueOnThreeNodes(t *testing.T) {
 		}
 		s.queueIs("strict", fmt.Sprint("stopped ", 30-n, len(want), 1))
 		s.equal("before the discard", strict, strings.Join(want, " "))
-		_, err := s.API.Discard(t.Context(), api.Discard{IDs: []string{s.failedIn("strict")}})
+		_, err := s.API.Call(t.Context(), messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{IDs: []string{s.failedIn("strict")}}))
 		s.must(err)
 	}
 	s.receives("strict", strict, strings.Join(want, " "))

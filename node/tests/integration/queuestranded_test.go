@@ -4,11 +4,12 @@ import (
 	"net/http"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/node/wire/todoapi"
 )
 
@@ -26,18 +27,18 @@ func TestNoChangeStrandsAQueue(t *testing.T) {
 
 	const rejection = "channel adt.queue.lab: this change would orphan 5 waiting messages; wait until"
 	for _, dryRun := range []bool{true, false} {
-		_, err := s.API.Rollback(ctx, api.RollbackRequest{Revision: without, DryRun: dryRun})
+		_, err := s.API.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: without, DryRun: dryRun}))
 		kittest.WantProblem(t, err, http.StatusConflict, rejection)
 	}
-	_, err := s.API.RollbackService(ctx, "adt.run", api.RollbackService{})
+	_, err := s.API.Call(ctx, serviceapi.RollbackServiceOp, wire.WithNameAndBody("adt.run", serviceapi.RollbackService{}))
 	kittest.WantProblem(t, err, http.StatusConflict, rejection)
-	_, err = s.API.Revert(ctx, api.RevertRequest{Revision: with})
+	_, err = s.API.Call(ctx, promotionapi.Revert, wire.WithBody(promotionapi.RevertRequest{Revision: with}))
 	kittest.WantText(t, kittest.JSON(t, err), rejection)
 
 	lab.listen(s)
 	s.receives("lab", lab, "1 2 3 4 5")
 	s.queueIs("lab", "active 0 5 0")
-	kittest.Must(s.API.Rollback(ctx, api.RollbackRequest{Revision: without}))(t)
+	kittest.Must(s.API.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: without})))(t)
 }
 
 func TestUnknownOutcomeShowsItsStoppedQueue(t *testing.T) {
@@ -48,7 +49,7 @@ func TestUnknownOutcomeShowsItsStoppedQueue(t *testing.T) {
 	lab.listen(s)
 	s.feed(s.route("adt", "", "lab, hl7: {on_no_ack: wait}"), 1, 4)
 	s.becomes("the first item", "[outcome queue_stopped 3]", func() (any, error) {
-		list, err := client.Call(t.Context(), s.API, todoapi.ListTodo, wire.None{})
+		list, err := s.API.Call(t.Context(), todoapi.ListTodo, wire.None{})
 		if len(list.Items) == 0 {
 			return nil, err
 		}

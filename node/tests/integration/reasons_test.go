@@ -8,9 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/logapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // hides checks everything that describes the last run and the unresolved messages.
@@ -26,21 +29,21 @@ func (s *site) hides(secret, unresolved string) {
 		}
 	}
 	s.becomes("unresolved", unresolved, func() (any, error) {
-		page, err := s.API.Messages(ctx, client.MessageQuery{Service: s.name + ".run", Unresolved: true})
+		page, err := s.API.Call(ctx, messageapi.ListMessages, messageapi.MessageQuery{Service: s.name + ".run", Unresolved: true})
 		check(page, err)
 		for _, m := range page.Items {
-			check(s.tryResend(m.ID, client.Resend{DryRun: true, Edit: true}), nil)
+			check(s.tryResend(m.ID, messageapi.Resend{DryRun: true, Edit: true}), nil)
 		}
 		return len(page.Items), nil
 	})
 	check(s.last, nil)
 	for _, r := range s.rejections() {
 		check(r, nil)
-		check(s.API.MessageContent(ctx, r.ID))
+		check(s.API.Call(ctx, messageapi.GetMessageContent, wire.ID{ID: r.ID}))
 	}
-	check(s.API.Trace(ctx, s.last.CID))
-	check(s.API.Timeline(ctx, "B"))
-	check(s.API.Logs(ctx, client.LogQuery{}))
+	check(s.API.Call(ctx, messageapi.GetTrace, messageapi.TraceInput{CID: s.last.CID}))
+	check(s.API.Call(ctx, messageapi.MessageTimeline, messageapi.MessageTimelineInput{Key: "B"}))
+	check(s.API.Call(ctx, logapi.Logs, logapi.Input{}))
 }
 
 func TestReasons(t *testing.T) {
@@ -89,15 +92,15 @@ func TestReasons(t *testing.T) {
 		s.drop("b.csv", "sku,qty\nB,2\nC,x\n")
 		s.done(1, 0, 1)
 		s.equal("delivered", partner, "B=2")
-		got := s.tryResend(s.rejected(3, "x"), client.Resend{DryRun: true, Edit: true})
+		got := s.tryResend(s.rejected(3, "x"), messageapi.Resend{DryRun: true, Edit: true})
 		s.equal("position", strings.Split(got.Message.Error, ":")[0], "b.csv, line 3, step 1")
 	})
 	s.sub("NUL in a preview for PostgreSQL", func(s *site) {
 		m, err := generate.Parse([]byte(s.read("testdata", "stock.yaml")))
 		s.must(err)
-		var out json.RawMessage
 		sample := &integrationapi.Sample{Records: `[{"sku":"a\u0000b","qty":"1","unit":"pc"}]`}
-		if s.must(s.API.EditIntegration(s.t.Context(), "preview", integrationapi.PreviewRequest{Model: m, Sample: sample}, &out)); !strings.Contains(string(out), "sku contains a NUL") {
+		out := kittest.Must(json.Marshal(kittest.Must(s.API.Call(s.t.Context(), integrationapi.PreviewIntegration, wire.WithBody(integrationapi.PreviewRequest{Model: m, Sample: sample})))(s.t)))(s.t)
+		if !strings.Contains(string(out), "sku contains a NUL") {
 			s.t.Errorf("got %s; want a rejection", out)
 		}
 	})

@@ -8,11 +8,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 var printedDecision = regexp.MustCompile(`signalbox (integrations (?:redeliver|accept) \S+ [0-9a-f]+)`)
@@ -75,7 +77,7 @@ func (s *site) delivers(name, header, rows string) {
 // mapConstant saves a wrong mapping of a field of the first target, and returns a function that rolls it back.
 func (s *site) mapConstant(to string) (undo func()) {
 	s.t.Helper()
-	before := kittest.Must(s.API.Status(s.t.Context()))(s.t).Revision
+	before := kittest.Must(s.API.Call(s.t.Context(), statusapi.GetStatus, wire.None{}))(s.t).Revision
 	s.saveEdited(false, func(m *model.Model) {
 		for i, f := range m.Targets[0].Fields {
 			if f.To == to {
@@ -83,7 +85,9 @@ func (s *site) mapConstant(to string) (undo func()) {
 			}
 		}
 	})
-	return func() { kittest.Must(s.API.Rollback(s.t.Context(), client.RollbackRequest{Revision: before}))(s.t) }
+	return func() {
+		kittest.Must(s.API.Call(s.t.Context(), revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: before})))(s.t)
+	}
 }
 
 func (a *shopAPI) take() string {

@@ -13,9 +13,11 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/node/wire/todoapi"
 )
 
@@ -53,11 +55,11 @@ func (s *site) deployReleased(name string) (input string) {
 	var sample struct {
 		Input       string
 		Definitions json.RawMessage
-		Package     client.Package
+		Package     api.Package
 	}
 	s.must(json.Unmarshal([]byte(s.read("../../../build/released/3e6959c/mapper", name+".json")), &sample))
 	definitions := strings.ReplaceAll(string(sample.Definitions), `"2s"`, `"0s"`)
-	_, err := s.API.Apply(s.t.Context(), client.ApplyRequest{Packages: []client.Package{sample.Package}, Documents: []client.Document{{Name: name, Text: definitions}}})
+	_, err := s.API.Call(s.t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Packages: []api.Package{sample.Package}, Documents: []projectapi.Document{{Name: name, Text: definitions}}}))
 	s.must(err)
 	s.name = sample.Package.Name
 	s.in, s.out = filepath.Join(s.Dir, "files", s.name+"-in"), filepath.Join(s.Dir, "files", s.name+"-out")
@@ -105,7 +107,7 @@ func (s *site) deliverSample(mediaType, input string, number int) (written strin
 // upgradeItem returns the reason of the to-do item of the kind setting that lists the integration, or "".
 func (s *site) upgradeItem() string {
 	s.t.Helper()
-	list, err := client.Call(s.t.Context(), s.API, todoapi.ListTodo, wire.None{})
+	list, err := s.API.Call(s.t.Context(), todoapi.ListTodo, wire.None{})
 	s.must(err)
 	for _, item := range list.Items {
 		if item.Setting != nil && slices.Contains(item.Setting.Integrations, s.name) {
@@ -117,9 +119,8 @@ func (s *site) upgradeItem() string {
 
 func (s *site) saveAgain(edit func(*integrationapi.SaveRequest)) {
 	s.t.Helper()
-	var opened integrationapi.Opened
-	s.must(s.API.OpenIntegration(s.t.Context(), s.name, &opened))
+	opened := kittest.Must(s.API.Call(s.t.Context(), integrationapi.OpenIntegration, wire.Name{Name: s.name}))(s.t)
 	save := integrationapi.SaveRequest{Model: opened.Model, Base: opened.Base}
 	edit(&save)
-	s.must(s.API.EditIntegration(s.t.Context(), "save", save, nil))
+	s.must(s.API.Do(s.t.Context(), integrationapi.SaveIntegration, wire.WithBody(save)))
 }

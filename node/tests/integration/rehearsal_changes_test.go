@@ -6,12 +6,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/node/wire/rehearsalapi"
 )
 
@@ -25,8 +26,8 @@ func (s *site) modelChange(file string, replacements ...string) rehearsalapi.Req
 	for path, text := range generate.Generate(m).Files {
 		files[path] = []byte(text)
 	}
-	return rehearsalapi.Request{Merge: &api.MergeRequest{
-		Source: api.ProjectSource{ID: "git"}, Answers: api.MergeAnswers{Take: []string{"all"}}, Packages: []api.Package{client.NewPackage(m.Name, files)},
+	return rehearsalapi.Request{Merge: &promotionapi.MergeRequest{
+		Source: projectapi.ProjectSource{ID: "git"}, Answers: promotionapi.MergeAnswers{Take: []string{"all"}}, Packages: []api.Package{api.NewPackage(m.Name, files)},
 	}}
 }
 

@@ -15,6 +15,9 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )
@@ -67,28 +70,28 @@ func (s *site) connectPartner() *rehearsalPartner {
 }
 
 func packageChange(name, code string) rehearsalapi.Request {
-	return rehearsalapi.Request{Packages: []api.Package{client.NewPackage(name, map[string][]byte{"index.ts": []byte(code)})}}
+	return rehearsalapi.Request{Packages: []api.Package{api.NewPackage(name, map[string][]byte{"index.ts": []byte(code)})}}
 }
 
 // definitionChange returns a promotion that replaces definitions.
 func definitionChange(yaml string) rehearsalapi.Request {
-	documents := []api.Document{{Name: "change.yaml", Text: yaml}}
-	return rehearsalapi.Request{Merge: &api.MergeRequest{Source: api.ProjectSource{ID: "git"}, Documents: documents, Local: []string{"change.yaml"}}}
+	documents := []projectapi.Document{{Name: "change.yaml", Text: yaml}}
+	return rehearsalapi.Request{Merge: &promotionapi.MergeRequest{Source: projectapi.ProjectSource{ID: "git"}, Documents: documents, Local: []string{"change.yaml"}}}
 }
 
 // startRehearsal starts a rehearsal with reads.
 func startRehearsal(t *testing.T, c *client.Client, in rehearsalapi.Request) (rehearsalapi.Rehearsal, error) {
 	in.WithoutReads = new(false)
-	return client.Call(t.Context(), c, rehearsalapi.StartRehearsal, wire.Body[rehearsalapi.Request]{Body: in})
+	return c.Call(t.Context(), rehearsalapi.StartRehearsal, wire.WithBody(in))
 }
 
 func showRehearsal(t *testing.T, c *client.Client, id string) rehearsalapi.Rehearsal {
 	t.Helper()
-	return kittest.Must(client.Call(t.Context(), c, rehearsalapi.ShowRehearsal, rehearsalapi.IDInput{ID: id}))(t)
+	return kittest.Must(c.Call(t.Context(), rehearsalapi.ShowRehearsal, rehearsalapi.IDInput{ID: id}))(t)
 }
 
 func cancelRehearsal(t *testing.T, c *client.Client, id string) error {
-	_, err := client.Call(t.Context(), c, rehearsalapi.CancelRehearsal, rehearsalapi.IDInput{ID: id})
+	_, err := c.Call(t.Context(), rehearsalapi.CancelRehearsal, rehearsalapi.IDInput{ID: id})
 	return err
 }
 
@@ -141,8 +144,8 @@ func (s *site) wantRehearsal(r rehearsalapi.Rehearsal, verdict string, counts re
 // clientAs creates an account, and returns a client for it.
 func (s *site) clientAs(account string, role odb.Role) *client.Client {
 	s.t.Helper()
-	kittest.Must(s.API.CreateAccount(s.t.Context(), client.CreateAccount{Name: account, Role: role}))(s.t)
-	token := kittest.Must(s.API.CreateToken(s.t.Context(), client.CreateToken{Account: account, NoExpiry: true}))(s.t)
+	kittest.Must(s.API.Call(s.t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: account, Role: role})))(s.t)
+	token := kittest.Must(s.API.Call(s.t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: account, NoExpiry: true})))(s.t)
 	return nodetest.NewClient(s.t, s.Control, s.CA, token.Secret)
 }
 

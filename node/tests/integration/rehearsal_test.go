@@ -7,11 +7,15 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/node/wire/rehearsalapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -21,22 +25,22 @@ func TestRehearsalOnThreeNodes(t *testing.T) {
 	partner := s.connectPartner()
 	s.Apply(countries)
 	s.deploy("rehearsed")
-	token := s.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	token := s.JoinToken(joinapi.CreateJoinToken{Uses: 2}).Token
 	nodes := []*nodetest.Node{s.Node, nodetest.Join(t, "second", token), nodetest.Join(t, "third", token)}
 	kittest.AwaitMembers(t, nodes...)
 	harmless := s.sendSixOrders(partner, nodes...)
-	revision := kittest.Must(s.API.Status(t.Context()))(t).Revision
+	revision := kittest.Must(s.API.Call(t.Context(), statusapi.GetStatus, wire.None{}))(t).Revision
 
 	s.sub("ten promotions", func(s *site) { rehearseTenPromotions(s, partner) })
 	s.sub("any node shows it", func(s *site) {
 		r := s.rehearse(harmless)
 		s.wantRehearsal(r, rehearsalapi.VerdictEqual, rehearsalapi.Counts{Equal: 6})
 		s.equal("on another node", kittest.JSON(s.t, showRehearsal(s.t, nodes[2].API, r.ID).Summary), kittest.JSON(s.t, r.Summary))
-		s.equal("the digest", r.Digest, kittest.Must(s.API.PlanMerge(s.t.Context(), *harmless.Merge))(s.t).Digest)
+		s.equal("the digest", r.Digest, kittest.Must(s.API.Call(s.t.Context(), promotionapi.PlanMerge, wire.WithBody(*harmless.Merge)))(s.t).Digest)
 	})
 	s.sub("no reads by default", func(s *site) {
 		partner.take()
-		started := kittest.Must(client.Call(s.t.Context(), s.API, rehearsalapi.StartRehearsal, wire.Body[rehearsalapi.Request]{Body: harmless}))(s.t)
+		started := kittest.Must(s.API.Call(s.t.Context(), rehearsalapi.StartRehearsal, wire.WithBody(harmless)))(s.t)
 		s.wantRehearsal(awaitRehearsal(s.t, s.API, started.ID), rehearsalapi.VerdictNotRehearsed, rehearsalapi.Counts{NotRehearsed: 6}, rehearsalapi.ReasonReadsOff)
 		s.equal("the requests", partner.take(), map[string]int{})
 	})
@@ -48,7 +52,7 @@ func TestRehearsalOnThreeNodes(t *testing.T) {
 		s.equal("the state", r.State, rehearsalapi.Canceled)
 		s.wantRehearsal(r, rehearsalapi.VerdictNotRehearsed, rehearsalapi.Counts{NotRehearsed: 6}, rehearsalapi.ReasonCanceled)
 	})
-	s.equal("the revision", kittest.Must(s.API.Status(t.Context()))(t).Revision, revision)
+	s.equal("the revision", kittest.Must(s.API.Call(t.Context(), statusapi.GetStatus, wire.None{}))(t).Revision, revision)
 	s.sub("a node stops", func(s *site) { stopNodeDuringRehearsal(s, partner, harmless, nodes[2]) })
 }
 
@@ -151,7 +155,7 @@ func checkRehearsalAccess(s *site, change rehearsalapi.Request) {
 
 	var audit string
 	testkit.Eventually(t, "the result is audited", func() bool {
-		audit = kittest.JSON(t, kittest.Must(s.API.Audit(ctx, client.AuditQuery{Actor: "ala"}))(t))
+		audit = kittest.JSON(t, kittest.Must(s.API.Call(ctx, auditapi.ListAudit, auditapi.ListAuditInput{Actor: "ala"}))(t))
 		return strings.Contains(audit, "rehearseSamples")
 	})
 	kittest.WantText(t, audit, "startRehearsal", "rehearsal/"+r.ID, "sources echo, quote", "equal 1, different 1", "connections read api")
@@ -161,13 +165,13 @@ func checkRehearsalAccess(s *site, change rehearsalapi.Request) {
 	onlySummary("its starter without the permission", ala)
 	_, err = startRehearsal(t, ala, change)
 	kittest.WantProblem(t, err, http.StatusForbidden, "message content requires")
-	s.must(s.API.DeleteAccount(ctx, "ala"))
+	s.must(s.API.Do(ctx, accessapi.DeleteAccount, wire.Name{Name: "ala"}))
 	onlySummary("a new account with the name", s.clientAs("ala", odb.Admin))
 }
 
 func rejectBadRehearsals(s *site) {
 	both := packageChange("shop", rehearsedCode)
-	both.Merge = &api.MergeRequest{}
+	both.Merge = &promotionapi.MergeRequest{}
 	conflicting := definitionChange("{kind: channel, name: echo, spec: {method: POST, path: /other, service: echo}}")
 	conflicting.Merge.Local = nil
 	for text, in := range map[string]rehearsalapi.Request{
@@ -181,6 +185,6 @@ func rejectBadRehearsals(s *site) {
 			s.t.Errorf("got %v; want an error with %q", err, text)
 		}
 	}
-	_, err := client.Call(s.t.Context(), s.API, rehearsalapi.ShowRehearsal, rehearsalapi.IDInput{ID: "unknown"})
+	_, err := s.API.Call(s.t.Context(), rehearsalapi.ShowRehearsal, rehearsalapi.IDInput{ID: "unknown"})
 	kittest.WantProblem(s.t, err, http.StatusNotFound, "rehearse again")
 }

@@ -8,7 +8,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // checkedFile returns rows whose qty is negative for every nth, if n is not 0.
@@ -130,9 +131,9 @@ func guardRemainingRows(s *site, db database) {
 			"invoices, mode: upsert, key: [id]", "heads, mode: insert", "items, mode: replace, key: [invoice]", "details, mode: insert")
 	}
 	const rows = "SELECT id FROM heads UNION ALL SELECT sku FROM details ORDER BY 1"
-	wantQuestion := func(in client.Resend, targets string) {
+	wantQuestion := func(in messageapi.Resend, targets string) {
 		s.t.Helper()
-		out, err := s.API.Resend(s.t.Context(), in)
+		out, err := s.API.Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(in))
 		if err != nil || len(out.Items) != 1 || !strings.Contains(out.Items[0].Error, "may have left rows in "+targets+",") {
 			s.t.Fatalf("the resend returned %+v, %v; want a question about %s", out, err, targets)
 		}
@@ -147,10 +148,10 @@ func guardRemainingRows(s *site, db database) {
 	s.done(0, 0, 1)
 	ids := []string{s.rejected(1, "may remain in header, lines")}
 	s.equal("the targets of the correction form", s.rejections()[0].Delivered, []string{"header", "lines"})
-	wantQuestion(client.Resend{IDs: ids}, "header, lines")
+	wantQuestion(messageapi.Resend{IDs: ids}, "header, lines")
 	deploy("renamed")
-	wantQuestion(client.Resend{Query: &client.MessageQuery{Service: "remaining.run", Unresolved: true}}, "renamed, lines")
-	wantQuestion(client.Resend{IDs: ids, Input: new(corrected("2", `"renamed":"skip"`))}, "renamed, lines")
+	wantQuestion(messageapi.Resend{Query: &messageapi.MessageQuery{Service: "remaining.run", Unresolved: true}}, "renamed, lines")
+	wantQuestion(messageapi.Resend{IDs: ids, Input: new(corrected("2", `"renamed":"skip"`))}, "renamed, lines")
 	s.exec(db, "DELETE FROM details")
 	s.resend(ids[0], corrected("2", `"renamed":"skip","lines":"send"`))
 	s.hasRows(db, rows, "A", "B", "R1")
@@ -160,9 +161,9 @@ func guardRemainingRows(s *site, db database) {
 	s.drop("later.xml", `<invoice no="R1" currency="EUR"><line><sku>B</sku><qty>9</qty></line></invoice>`)
 	s.done(0, 0, 1)
 	ids = []string{s.rejected(1, "may remain in renamed, because")}
-	_, err := s.API.Resend(s.t.Context(), client.Resend{IDs: ids, Input: new(corrected("9", `"renamed":"skip"`))})
+	_, err := s.API.Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: ids, Input: new(corrected("9", `"renamed":"skip"`))}))
 	s.must(err)
-	wantQuestion(client.Resend{IDs: ids, Input: new(corrected("2", `"renamed":"skip"`))}, "renamed, lines")
+	wantQuestion(messageapi.Resend{IDs: ids, Input: new(corrected("2", `"renamed":"skip"`))}, "renamed, lines")
 
 	// A rejected first row leaves nothing behind.
 	s.drop("2.xml", `<invoice no="R2" currency="XXX"><line><sku>C</sku><qty>1</qty></line></invoice>`)
@@ -181,7 +182,7 @@ func guardRemainingRows(s *site, db database) {
 	s.drop("1.xml", `<invoice no="R1" currency="EUR"><line><sku>A</sku><qty>1</qty></line><line><sku>B</sku><qty>9</qty></line></invoice>`)
 	s.equal("cause", s.unknownCommit(1).Cause.Code, "rows_remain")
 	s.exec(db, "ALTER TABLE details DROP CONSTRAINT small")
-	out, err := s.API.Resend(s.t.Context(), client.Resend{IDs: []string{s.deadLetter()}, Key: "undecided"})
+	out, err := s.API.Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{s.deadLetter()}, Key: "undecided"}))
 	if err != nil || len(out.Items) != 1 || out.Items[0].Status != http.StatusFailedDependency {
 		s.t.Fatalf("an undecided resend returned %+v, %v", out, err)
 	}

@@ -10,17 +10,18 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
-func (s *site) tryResend(id string, in client.Resend) api.Resent {
+func (s *site) tryResend(id string, in messageapi.Resend) messageapi.Resent {
 	s.t.Helper()
 	in.IDs = []string{id}
-	out, err := s.API.Resend(s.t.Context(), in)
+	out, err := s.API.Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(in))
 	s.must(err)
 	return out.Items[0]
 }
@@ -37,7 +38,7 @@ func (s *site) awaitFailedInputs(want int64) {
 }
 
 func TestRepairInput(t *testing.T) {
-	s, edit := newSite(t), client.Resend{DryRun: true, Edit: true}
+	s, edit := newSite(t), messageapi.Resend{DryRun: true, Edit: true}
 	const invalid = "sku,qty\nA,x\nB,y\n"
 	s.sub("a file without a valid record is corrected", func(s *site) {
 		partner := s.deployStock("whole", nil)
@@ -49,8 +50,8 @@ func TestRepairInput(t *testing.T) {
 		if got := s.tryResend(id, edit); got.Editable == nil || got.Editable.Text != invalid {
 			s.t.Fatalf("got %+v; want the file's text", got)
 		}
-		s.equal("unknown character set", s.tryResend(id, client.Resend{Input: new("sku,qty\nÄ,1\n")}).Outcome, "skipped")
-		s.equal("wrong correction", s.tryResend(id, client.Resend{Key: "first", Input: new("sku,qty\nA,z\n")}).Outcome, "refused")
+		s.equal("unknown character set", s.tryResend(id, messageapi.Resend{Input: new("sku,qty\nÄ,1\n")}).Outcome, "skipped")
+		s.equal("wrong correction", s.tryResend(id, messageapi.Resend{Key: "first", Input: new("sku,qty\nA,z\n")}).Outcome, "refused")
 		s.equal("failed file", s.read(s.in, "failed", "a.csv"), invalid)
 		s.resend(id, "sku,qty\nA,100\nB,200\n")
 		s.equal("delivered", partner, "A=100 B=200")
@@ -81,7 +82,7 @@ func TestRepairInput(t *testing.T) {
 		})
 		s.deploy("ledger", "NAME", "old", ": qty", ": amount")
 		s.equal("new mapping", strings.Contains(s.tryResend(id, edit).Warning, "decimal mark"), true)
-		s.tryResend(id, client.Resend{})
+		s.tryResend(id, messageapi.Resend{})
 		s.last = first
 		s.equal("missing", s.rejections()[0].Missing, "[amount]")
 	})
@@ -102,7 +103,7 @@ func TestRepairInput(t *testing.T) {
 		s.done(1, 0, 1)
 		id := s.rejected(3, "422")
 		s.deploy("ledger", "targets:", fmt.Sprintf(first, "renamed", "partly"), "NAME", "partly")
-		got := s.tryResend(id, client.Resend{Key: "first", Input: new(`{"sku":"C","qty":"2"}`)})
+		got := s.tryResend(id, messageapi.Resend{Key: "first", Input: new(`{"sku":"C","qty":"2"}`)})
 		if got.Outcome == "done" || !strings.Contains(fmt.Sprint(got), "already delivered to renamed") {
 			s.t.Fatalf("got %+v; want an error that names the target", got)
 		}
@@ -154,14 +155,14 @@ func TestFailedFilesAreRepairedAfterARestore(t *testing.T) {
 		s.failed("")
 		cids[name] = s.last.CID
 	}
-	s.awaitChannel(api.ChannelUp)
+	s.awaitChannel(channelapi.ChannelUp)
 	s.restore()
 
 	s.awaitFailedInputs(3)
-	s.equal("held back", s.tryResend(cids["resent"], client.Resend{}).Held, true)
-	s.equal("resent", s.tryResend(cids["resent"], client.Resend{OverwriteNewer: true}).Outcome, "done")
-	s.equal("corrected", s.tryResend(cids["corrected"], client.Resend{OverwriteNewer: true, Input: new("sku,qty\nA,2\n")}).Outcome, "done")
-	_, err := s.API.Discard(t.Context(), api.Discard{IDs: []string{cids["discarded"]}})
+	s.equal("held back", s.tryResend(cids["resent"], messageapi.Resend{}).Held, true)
+	s.equal("resent", s.tryResend(cids["resent"], messageapi.Resend{OverwriteNewer: true}).Outcome, "done")
+	s.equal("corrected", s.tryResend(cids["corrected"], messageapi.Resend{OverwriteNewer: true, Input: new("sku,qty\nA,2\n")}).Outcome, "done")
+	_, err := s.API.Call(t.Context(), messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{IDs: []string{cids["discarded"]}}))
 	s.must(err)
 	s.awaitFailedInputs(0)
 	left, err := os.ReadDir(filepath.Join(s.in, "failed"))

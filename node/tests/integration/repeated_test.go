@@ -9,8 +9,9 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 const toSecondAPI = "{name: second, connection: second, http: {method: POST}, fields: [{to: json.id, value: id}]}"
@@ -81,9 +82,9 @@ func (s *site) runs(written, rejected int64) {
 	s.done(written, 0, rejected)
 }
 
-func (s *site) resendOne(in client.Resend) client.Resent {
+func (s *site) resendOne(in messageapi.Resend) messageapi.Resent {
 	s.t.Helper()
-	out, err := s.API.Resend(s.t.Context(), in)
+	out, err := s.API.Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(in))
 	if err != nil || len(out.Items) != 1 {
 		s.t.Fatalf("the resend returned %+v, %v; want one result", out, err)
 	}
@@ -114,7 +115,7 @@ func resendAfterThreeRuns(s *site, db database) {
 	last := s.open(1)[0]
 	s.equal("the entry", []any{last.ID, last.At, last.Run}, []any{first.ID, first.At, s.last.ID})
 	s.exec(db, "INSERT INTO customers VALUES (2)")
-	s.equal("the outcome", s.resendOne(client.Resend{Query: &client.MessageQuery{Service: s.name + ".run", Unresolved: true}}).Outcome, "done")
+	s.equal("the outcome", s.resendOne(messageapi.Resend{Query: &messageapi.MessageQuery{Service: s.name + ".run", Unresolved: true}}).Outcome, "done")
 	s.runs(0, 0)
 	s.equal("requests", api, "1 2")
 	s.hasRows(db, "SELECT id FROM log ORDER BY id", "1", "2")
@@ -131,12 +132,12 @@ func deliverInLaterRun(s *site, db database) {
 	second.accept("2")
 	s.runs(1, 0)
 	s.open(0)
-	s.equal("a resend", s.resendOne(client.Resend{IDs: []string{entry.ID}}).Outcome, "skipped")
+	s.equal("a resend", s.resendOne(messageapi.Resend{IDs: []string{entry.ID}}).Outcome, "skipped")
 	s.equal("requests", []any{first, second}, "[1 2 1 2]")
 	s.equal("files", len(s.files(s.name+"*")), 1)
 	second.update(func() { s.equal("idempotency keys", len(second.keys["2"]), 1) })
 	s.hasMarked(db, "1", "2")
-	page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Service: s.name + ".run", Unresolved: true})
+	page, err := s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Service: s.name + ".run", Unresolved: true})
 	s.must(err)
 	s.equal("unresolved messages", len(page.Items), 0)
 }
@@ -184,7 +185,7 @@ func resendDuringRun(s *site, db database) {
 		api.statuses = nil
 		api.before = func(id string) {
 			if entry, ok := map[string]int{"1000": 1, "1002": 0}[id]; ok {
-				out, _ := s.API.Resend(s.t.Context(), client.Resend{IDs: []string{entries[entry].ID}})
+				out, _ := s.API.Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{entries[entry].ID}}))
 				outcomes <- out.Items[0].Outcome
 			}
 		}
@@ -224,7 +225,7 @@ func leaveCorrection(s *site, db database) {
 	s.deployExport(db, 2, "SELECT id FROM orders", "", toAPI, toSecondAPI)
 	s.runs(1, 1)
 	id, corrected := s.open(1)[0].ID, `{"id":7}`
-	s.equal("the correction", s.resendOne(client.Resend{IDs: []string{id}, Input: &corrected}).Outcome, "refused")
+	s.equal("the correction", s.resendOne(messageapi.Resend{IDs: []string{id}, Input: &corrected}).Outcome, "refused")
 	first.accept("2")
 	s.runs(1, 1)
 	second.accept("7")

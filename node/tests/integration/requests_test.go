@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // partner is an API that refuses a quantity of 0, and repeats its response to a known Idempotency-Key.
@@ -80,7 +81,7 @@ func TestWebhookHasBusinessKey(t *testing.T) {
 	s.done(1, 0, 0)
 	s.received(api, 1, `/v1/orders/A-17 {"qty":2}`)
 	testkit.Succeeds(s.t, func() error {
-		if timeline, err := s.API.Timeline(s.t.Context(), "A-17"); len(timeline.Messages) == 0 {
+		if timeline, err := s.API.Call(s.t.Context(), messageapi.MessageTimeline, messageapi.MessageTimelineInput{Key: "A-17"}); len(timeline.Messages) == 0 {
 			return fmt.Errorf("no message has the order number: %w", err)
 		}
 		return nil

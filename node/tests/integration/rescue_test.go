@@ -8,12 +8,14 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/joinapi"
 	"signalbox.internal/node/wire/pauseapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 // Two nodes deliver a backlog while the third is off, and are then lost. The rescued third repeats nothing unasked.
@@ -23,15 +25,15 @@ func TestARescueRepeatsNothingUnasked(t *testing.T) {
 	t.Parallel()
 	const message = `{"sku":"A","qty":1}`
 	s := newSiteWith(t, nodetest.Options{Settings: map[string]string{"network": "bench", "odb": "replicated"}})
-	token := s.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	token := s.JoinToken(joinapi.CreateJoinToken{Uses: 2}).Token
 	second, survivor := nodetest.Join(t, "second", token), nodetest.Join(t, "third", token)
 	kittest.AwaitMembers(t, s.Node, second, survivor)
 	post := func(n *nodetest.Node, path string) int {
 		return n.Do(http.MethodPost, path, message, "Content-Type", "application/json").Status
 	}
 	decide := func(decision string) {
-		in := wire.Body[pauseapi.RestoreDecision]{Body: pauseapi.RestoreDecision{Decision: decision, Channels: []string{"queued"}}}
-		kittest.Must(client.Call(t.Context(), survivor.API, pauseapi.DecideRestored, in))(t)
+		in := wire.WithBody(pauseapi.RestoreDecision{Decision: decision, Channels: []string{"queued"}})
+		kittest.Must(survivor.API.Call(t.Context(), pauseapi.DecideRestored, in))(t)
 	}
 	changed := []string{"steps:", "steps:\n  - changed: {key: [sku]}"}
 	s.deployStock("keyed", nil, append(append(stockFrom("channel: {path: /keyed, method: POST}"), changed...),
@@ -40,11 +42,11 @@ func TestARescueRepeatsNothingUnasked(t *testing.T) {
 	partner.outage.Store(1 << 30)
 	s.post(message)
 	testkit.Eventually(t, "three voters in sync", func() bool {
-		group, err := survivor.API.ODBGroup(t.Context())
+		group, err := survivor.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		return err == nil && group.Spare == 1
 	})
 	s.becomes("the survivor's backlog", "1", func() (any, error) {
-		backlogs, err := survivor.API.Subscriptions(t.Context())
+		backlogs, err := survivor.API.List(t.Context(), topicapi.ListSubscriptions, wire.None{})
 		if len(backlogs) != 1 {
 			return backlogs, err
 		}
@@ -59,14 +61,14 @@ func TestARescueRepeatsNothingUnasked(t *testing.T) {
 	survivor = nodetest.Start(t, nodetest.Options{Dir: survivor.Dir})
 	s.Node = survivor
 	testkit.Succeeds(t, func() error {
-		_, err := survivor.API.RescueODB(t.Context(), client.RescueODB{Node: survivor.Name})
+		_, err := survivor.API.Call(t.Context(), placementapi.RescueODBOp, wire.WithBody(placementapi.RescueODB{Node: survivor.Name}))
 		return err
 	})
-	s.awaitChannel(api.ChannelPaused)
+	s.awaitChannel(channelapi.ChannelPaused)
 	s.becomes("a target with a key", "200", func() (any, error) { return post(survivor, "/keyed"), nil })
 	decide(pauseapi.Discard)
 	s.post(message)
-	s.awaitChannel(api.ChannelPaused)
+	s.awaitChannel(channelapi.ChannelPaused)
 	s.equal("before the second decision", partner, "A=1")
 	decide(pauseapi.Deliver)
 	s.becomes("after it", "A=1 A=1", func() (any, error) { return partner, nil })
@@ -95,10 +97,10 @@ func TestAnOlderODBRepeatsNothingUnasked(t *testing.T) {
 	s.Apply("kind: outgoing\nname: later\nspec: {url: 'http://127.0.0.1:1'}")
 	restart(func() { s.must(os.WriteFile(file, older, 0o600)) })
 
-	kittest.Must(s.API.AcceptODB(t.Context()))(t)
-	s.awaitChannel(api.ChannelPaused)
+	kittest.Must(s.API.Call(t.Context(), placementapi.AcceptODB, wire.None{}))(t)
+	s.awaitChannel(channelapi.ChannelPaused)
 	s.equal("before the decision", partner, "A=1")
-	in := wire.Body[pauseapi.RestoreDecision]{Body: pauseapi.RestoreDecision{Decision: pauseapi.Deliver, Channels: []string{"queued"}}}
-	kittest.Must(client.Call(t.Context(), s.API, pauseapi.DecideRestored, in))(t)
+	in := wire.WithBody(pauseapi.RestoreDecision{Decision: pauseapi.Deliver, Channels: []string{"queued"}})
+	kittest.Must(s.API.Call(t.Context(), pauseapi.DecideRestored, in))(t)
 	s.becomes("after it", "A=1 A=1", func() (any, error) { return partner, nil })
 }

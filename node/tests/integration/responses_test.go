@@ -14,10 +14,10 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // accountsAPI numbers the accounts that it creates. It ignores idempotency keys, so that every repetition shows.
@@ -131,7 +131,7 @@ func supplyResponse(s *site, api *accountsAPI) {
 	s.get("", &summary)
 	s.equal("changed input", summary.Missing, "[]")
 
-	s.equal("unchanged resend", s.tryResend(empty, client.Resend{Key: "first"}).Outcome != "done", true)
+	s.equal("unchanged resend", s.tryResend(empty, messageapi.Resend{Key: "first"}).Outcome != "done", true)
 	s.resend(empty, `{"company":"Empty","person":"A","age":"1","$responses":{"account":{"id":"17"}}}`)
 	s.resend(huge, `{"company":"Huge","person":"E","age":"1","$responses":{"account":{"id":"18"}}}`)
 	s.deployAccounts("$account.id", "$account.$location_id")
@@ -148,7 +148,7 @@ func changeFirstRequest(s *site, api *accountsAPI) {
 	s.done(0, 0, 4)
 	ask := func(id, record, want string) {
 		s.t.Helper()
-		if got := s.tryResend(id, client.Resend{Key: "ask" + id, Input: &record}); !strings.Contains(fmt.Sprint(got), "already delivered to "+want+" and") {
+		if got := s.tryResend(id, messageapi.Resend{Key: "ask" + id, Input: &record}); !strings.Contains(fmt.Sprint(got), "already delivered to "+want+" and") {
 			s.t.Fatalf("got %+v; want a question about %s", got, want)
 		}
 	}
@@ -157,7 +157,7 @@ func changeFirstRequest(s *site, api *accountsAPI) {
 	s.resend(acme, `{"company":"Acme2","person":"Al","age":"1","$targets":{"account":"skip"}}`)
 	// The new account is created once, although its contact is rejected again.
 	again := `{"company":"Bolt2","person":"Ann","age":"1","$targets":{"account":"send"}}`
-	s.equal("rejected again", s.tryResend(bolt, client.Resend{Key: "first", Input: &again}).Outcome != "done", true)
+	s.equal("rejected again", s.tryResend(bolt, messageapi.Resend{Key: "first", Input: &again}).Outcome != "done", true)
 	s.resend(bolt, strings.Replace(again, "Ann", "Bo", 1))
 	// A contact that was delivered would refer to the old account.
 	ask(core, `{"company":"Core2","person":"Cy","age":"0","$targets":{"account":"send"}}`, "account, contact")
@@ -213,7 +213,7 @@ func hideResponse(s *site, api *accountsAPI) {
 	s.deployAccounts("messages: {}", "messages: {redact: [token]}")
 	s.drop("a.csv", contactHeader+"Acme,Ann,1\nBolt,Bob,1\n")
 	s.done(0, 0, 2)
-	shown := kittest.JSON(s.t, []any{s.rejections(), s.tryResend(s.rejected(2, "lacks the field id"), client.Resend{DryRun: true, Edit: true})})
+	shown := kittest.JSON(s.t, []any{s.rejections(), s.tryResend(s.rejected(2, "lacks the field id"), messageapi.Resend{DryRun: true, Edit: true})})
 	s.equal("shows the response", strings.Contains(shown, "classified"), false)
 }
 

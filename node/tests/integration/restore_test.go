@@ -10,11 +10,15 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 const notesCode = `import { service } from "@signalbox/sdk";
@@ -41,12 +45,12 @@ func TestBackupHasTheDatabasesOfAllNodes(t *testing.T) {
 	s := newSiteWith(t, nodetest.Options{Settings: map[string]string{"odb": "replicated"}})
 	s.Apply(`{kind: outgoing, name: notes, spec: {type: sql, driver: sqlite, database: notes.db, init: ["CREATE TABLE IF NOT EXISTS notes (text)"]}}`)
 	s.Deploy("notes", notesCode)
-	token := s.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	token := s.JoinToken(joinapi.CreateJoinToken{Uses: 2}).Token
 	second, third := nodetest.Join(t, "second", token, shared), nodetest.Join(t, "third", token, shared)
 	kittest.AwaitMembers(t, s.Node, second, third)
 	s.note(s.Node, "own folder")
 	s.note(second, "shared folder")
-	backUp := func() (client.Backup, error) { return s.API.Backup(t.Context(), "a long passphrase", io.Discard) }
+	backUp := func() (backupapi.Backup, error) { return s.API.Backup(t.Context(), "a long passphrase", io.Discard) }
 	s.becomes("omitted once all nodes have announced their features", "", func() (any, error) {
 		made, err := backUp()
 		return made.OmittedDatabases, err
@@ -62,7 +66,7 @@ func TestBackupHasTheDatabasesOfAllNodes(t *testing.T) {
 
 	s.must(third.Stop())
 	kittest.WantText(t, kittest.Must(backUp())(t).OmittedDatabases, "node third")
-	kittest.WantText(t, kittest.Must(s.API.Status(t.Context()))(t).LastBackup.OmittedDatabases, "node third")
+	kittest.WantText(t, kittest.Must(s.API.Call(t.Context(), statusapi.GetStatus, wire.None{}))(t).LastBackup.OmittedDatabases, "node third")
 }
 
 // rotatingProvider records the refresh tokens that it receives, and replaces those that start with "rotating".
@@ -103,7 +107,7 @@ func TestTestCopySendsNoConfiguredRefreshToken(t *testing.T) {
 		on.Apply(fmt.Sprintf(`
 - {kind: security, name: login, spec: {type: oauth2, grant: refresh_token, token_url: %[1]q, token_allow: [127.0.0.1], client_id: %q, client_secret: secret, refresh_token: %q}}
 - {kind: outgoing, name: api, spec: {url: %[1]q, allow: [127.0.0.1], security: login, ping_every: 0s}}`, url, clientID, token))
-		return kittest.Must(on.API.Ping(t.Context(), "api"))(t).Cause
+		return kittest.Must(on.API.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "api"}))(t).Cause
 	}
 	use(s, "app", "static")
 	use(s, "app", "rotating")

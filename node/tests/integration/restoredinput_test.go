@@ -13,11 +13,11 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/jobapi"
 )
 
 // signalbox runs a command line as To do prints it.
@@ -199,10 +199,10 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	s.shopHas(shop, "A=1 B=1 A=1 B=1 C=1 C=2") // it only overwrites, so its file starts again
 	use("folder")
 	s.drop("2.csv", "sku,qty\nA,1\n")
-	s.awaitChannel(api.ChannelPaused)
+	s.awaitChannel(channelapi.ChannelPaused)
 	use("async")
 	s.post(`{"sku":"A","qty":1}`)
-	s.awaitChannel(api.ChannelPaused)
+	s.awaitChannel(channelapi.ChannelPaused)
 	s.equal("the status before the decision", postSync().Status, http.StatusServiceUnavailable)
 	for _, name := range []string{"folder", "sync", "async"} {
 		s.offered("resume "+name, "delivers again each record that has changed", "restored deliver")
@@ -210,7 +210,7 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	}
 
 	use("kept")
-	s.awaitChannel(api.ChannelPaused)
+	s.awaitChannel(channelapi.ChannelPaused)
 	s.offered("resume polled", "its position was restored", "restored deliver")
 	deliver := s.offered("resume kept", "its position was restored", "restored deliver")
 	s.must(os.Remove(filepath.Join(s.in, "1.csv")))
@@ -226,7 +226,7 @@ func TestARestoreRepeatsNothingUnasked(t *testing.T) {
 	use("polled")
 	run := s.runJob()
 	s.becomes("the job's run", "done", func() (any, error) {
-		runs, err := s.API.Runs(t.Context(), client.RunQuery{Job: s.name})
+		runs, err := s.API.Call(t.Context(), jobapi.ListRuns, jobapi.ListRunsInput{Job: s.name})
 		for _, r := range runs.Items {
 			if r.ID == run.ID {
 				return r.State, err

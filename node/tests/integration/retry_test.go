@@ -16,9 +16,14 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -45,7 +50,7 @@ func (s *site) signUp(n *nodetest.Node, body string, headers ...string) int {
 func (s *site) hasUnresolved(want int) (ids []string) {
 	s.t.Helper()
 	s.becomes("unresolved and grouped messages", fmt.Sprint(want, want), func() (any, error) {
-		page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Channel: s.name, Unresolved: true})
+		page, err := s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: s.name, Unresolved: true})
 		if err != nil {
 			return nil, err
 		}
@@ -53,7 +58,7 @@ func (s *site) hasUnresolved(want int) (ids []string) {
 		for _, m := range page.Items {
 			ids = append(ids, m.ID)
 		}
-		groups, err := s.API.FailureGroups(s.t.Context(), client.FailureGroupQuery{Service: s.name + ".run"})
+		groups, err := s.API.Call(s.t.Context(), messageapi.ListFailureGroups, messageapi.FailureGroupQuery{Service: s.name + ".run"})
 		return fmt.Sprint(len(ids), groups.Total), err
 	})
 	return ids
@@ -62,7 +67,7 @@ func (s *site) hasUnresolved(want int) (ids []string) {
 func TestSenderRetries(t *testing.T) {
 	t.Parallel()
 	s := newSiteWith(t, nodetest.Options{Settings: map[string]string{"odb": "replicated"}})
-	other := nodetest.Join(t, "second", s.JoinToken(client.CreateJoinToken{}).Token)
+	other := nodetest.Join(t, "second", s.JoinToken(joinapi.CreateJoinToken{}).Token)
 	for name, test := range map[string]func(*site, *accountsAPI, []*nodetest.Node){
 		"continues": continueRetry, "keyed": resolveKeyedRetry, "resent": retryAfterResend, "together": retryTogether,
 		"elsewhere": retryOnOtherNode, "equal": holdEqualRequest, "overtaken": restartOvertakenRetry, "disabled": holdRequestOfDisabledService,
@@ -182,9 +187,9 @@ func holdEqualRequest(s *site, api *accountsAPI, nodes []*nodetest.Node) {
 	recovered.Store(true)
 	s.equal("status of the retry", s.signUp(nodes[0], signUp), http.StatusOK)
 	ids := s.hasUnresolved(1)
-	s.resentAs(s.resendOne(client.Resend{IDs: ids, Key: "held"}), "refused", 0, true)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: ids, Key: "held"}), "refused", 0, true)
 	s.equal("contacts", len(api.contacts), 1)
-	s.resentAs(s.resendOne(client.Resend{IDs: ids, OverwriteNewer: true}), "done", 0, false)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: ids, OverwriteNewer: true}), "done", 0, false)
 	s.equal("accounts and contacts", fmt.Sprint(len(api.accounts), len(api.contacts)), "2 2")
 	s.hasUnresolved(0)
 }
@@ -193,7 +198,7 @@ func holdEqualRequest(s *site, api *accountsAPI, nodes []*nodetest.Node) {
 func holdRequestOfDisabledService(s *site, api *accountsAPI, nodes []*nodetest.Node) {
 	s.deploySignUps(nodes[:1])
 	enable := func(isEnabled bool) {
-		service, err := s.API.Definition(s.t.Context(), "service", s.name+".run")
+		service, err := s.API.Call(s.t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "service", Name: s.name + ".run"})
 		s.must(err)
 		var spec map[string]any
 		s.must(json.Unmarshal(service.Spec, &spec))
@@ -207,9 +212,9 @@ func holdRequestOfDisabledService(s *site, api *accountsAPI, nodes []*nodetest.N
 	enable(true)
 	s.equal("status of the retry", s.signUp(nodes[0], signUp), http.StatusOK)
 	ids := s.hasUnresolved(1)
-	s.resentAs(s.resendOne(client.Resend{IDs: ids, Key: "held"}), "refused", 0, true)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: ids, Key: "held"}), "refused", 0, true)
 	s.equal("received", api, "[Acme] [Ann@1]")
-	s.resentAs(s.resendOne(client.Resend{IDs: ids, OverwriteNewer: true}), "done", 0, false)
+	s.resentAs(s.resendOne(messageapi.Resend{IDs: ids, OverwriteNewer: true}), "done", 0, false)
 	s.equal("received", api, "[Acme Acme] [Ann@1 Ann@2]")
 }
 
@@ -237,8 +242,8 @@ func restartOvertakenRetry(s *site, api *accountsAPI, nodes []*nodetest.Node) {
 func TestRetryAfterTimeout(t *testing.T) {
 	t.Parallel()
 	s := newSiteWith(t, nodetest.Options{Settings: map[string]string{"odb": "replicated"}})
-	entry := nodetest.Join(t, "entry", s.JoinToken(client.CreateJoinToken{}).Token)
-	if _, err := entry.API.SetRotation(t.Context(), "entry", odb.Draining); err != nil {
+	entry := nodetest.Join(t, "entry", s.JoinToken(joinapi.CreateJoinToken{}).Token)
+	if _, err := entry.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody("entry", nodeapi.SetRotation{Rotation: odb.Draining})); err != nil {
 		t.Fatal(err)
 	}
 	testkit.Eventually(t, "the drained node forwards requests", func() bool {
@@ -288,7 +293,7 @@ func TestRetryWithoutTheODB(t *testing.T) {
 	move := func(from, to, state string) {
 		s.must(os.Rename(from, to))
 		s.becomes("the ODB", state, func() (any, error) {
-			status, err := s.API.Status(t.Context())
+			status, err := s.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 			return status.ODB.State, err
 		})
 	}
@@ -297,8 +302,8 @@ func TestRetryWithoutTheODB(t *testing.T) {
 	move(file+".away", file, "up")
 
 	retry := slices.DeleteFunc(s.hasUnresolved(2), func(id string) bool { return id == first })
-	s.equal("the first resend", s.resendOne(client.Resend{IDs: []string{first}}).Outcome, "done")
-	s.equal("the second resend is held back", s.resendOne(client.Resend{IDs: retry}).Held, true)
+	s.equal("the first resend", s.resendOne(messageapi.Resend{IDs: []string{first}}).Outcome, "done")
+	s.equal("the second resend is held back", s.resendOne(messageapi.Resend{IDs: retry}).Held, true)
 	s.equal("received", api, "[Acme] [Ann@1]")
 }
 

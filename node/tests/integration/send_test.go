@@ -9,19 +9,22 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/auditapi"
 	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
 func (s *site) send(channel string, m channelapi.ChannelMessage) (channelapi.SentMessage, error) {
-	return client.Call(s.t.Context(), s.API, channelapi.SendMessage, wire.NameAndBody[channelapi.ChannelMessage]{Name: channel, Body: m})
+	return s.API.Call(s.t.Context(), channelapi.SendMessage, wire.WithNameAndBody(channel, m))
 }
 
 func (s *site) wantUnsent(channel string, m channelapi.ChannelMessage, code string) {
@@ -35,7 +38,7 @@ func (s *site) wantUnsent(channel string, m channelapi.ChannelMessage, code stri
 func (s *site) tableRows(in integrationapi.RowsInput) integrationapi.Rows {
 	s.t.Helper()
 	in.Name = s.name
-	return kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.ListIntegrationRows, in))(s.t)
+	return kittest.Must(s.API.Call(s.t.Context(), integrationapi.ListIntegrationRows, in))(s.t)
 }
 
 func TestTryTheDemo(t *testing.T) {
@@ -57,24 +60,24 @@ func TestTryTheDemo(t *testing.T) {
 // renameConnection leaves the integration without its connection, and then saves it with the new name.
 func (s *site) renameConnection() {
 	ctx, name := s.t.Context(), wire.Name{Name: s.name}
-	old := kittest.Must(client.Call(ctx, s.API, integrationapi.ShowIntegration, name))(s.t).Targets[0].Connection
-	connection := kittest.Must(s.API.Definition(ctx, "outgoing", old))(s.t)
-	kittest.Must(s.API.RenameDefinition(ctx, connection, client.RenameDefinition{Name: "renamed"}))(s.t)
-	summary := kittest.Must(client.Call(ctx, s.API, integrationapi.ShowIntegration, name))(s.t)
+	old := kittest.Must(s.API.Call(ctx, integrationapi.ShowIntegration, name))(s.t).Targets[0].Connection
+	connection := kittest.Must(s.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: old}))(s.t)
+	kittest.Must(s.API.RenameDefinition(ctx, connection, definitionapi.RenameDefinition{Name: "renamed"}))(s.t)
+	summary := kittest.Must(s.API.Call(ctx, integrationapi.ShowIntegration, name))(s.t)
 	s.equal("without its connection", []any{summary.State, summary.MissingConnections}, []any{integrationapi.StateBlocked, []string{old}})
-	if rows, err := client.Call(ctx, s.API, integrationapi.ListIntegrationRows, integrationapi.RowsInput{Name: s.name}); err == nil || !strings.Contains(err.Error(), old) {
+	if rows, err := s.API.Call(ctx, integrationapi.ListIntegrationRows, integrationapi.RowsInput{Name: s.name}); err == nil || !strings.Contains(err.Error(), old) {
 		s.t.Errorf("got the rows %+v and %v; want an error that names the connection", rows, err)
 	}
 
-	opened := kittest.Must(client.Call(ctx, s.API, integrationapi.OpenIntegration, name))(s.t)
+	opened := kittest.Must(s.API.Call(ctx, integrationapi.OpenIntegration, name))(s.t)
 	opened.Model.Targets[0].Connection = "renamed"
-	request := wire.Body[integrationapi.SaveRequest]{Body: integrationapi.SaveRequest{Model: opened.Model, Base: opened.Base}}
-	saved := kittest.Must(client.Call(ctx, s.API, integrationapi.SaveIntegration, request))(s.t)
+	request := wire.WithBody(integrationapi.SaveRequest{Model: opened.Model, Base: opened.Base})
+	saved := kittest.Must(s.API.Call(ctx, integrationapi.SaveIntegration, request))(s.t)
 	s.equal("the changed parts", saved.Integration.Parts, []base.IntegrationPartChange{{
 		Part: "target", Op: "update", Name: opened.Model.Targets[0].Name, Type: "sql",
 		Settings: []base.IntegrationSettingChange{{Setting: "connection", Op: "update", Before: old, After: "renamed"}},
 	}})
-	s.equal("missing connections", len(kittest.Must(client.Call(ctx, s.API, integrationapi.ShowIntegration, name))(s.t).MissingConnections), 0)
+	s.equal("missing connections", len(kittest.Must(s.API.Call(ctx, integrationapi.ShowIntegration, name))(s.t).MissingConnections), 0)
 	s.equal("the rows remain", len(s.tableRows(integrationapi.RowsInput{}).Rows), 3)
 }
 
@@ -86,7 +89,7 @@ func (s *site) sendRequests() {
 	s.equal("without a credential", status(whoami, channelapi.ChannelMessage{}), http.StatusUnauthorized)
 	sent := kittest.Must(s.send(whoami, channelapi.ChannelMessage{Headers: map[string]string{"X-API-Key": key}}))(s.t)
 	kittest.WantText(s.t, string(sent.Response), "demo-app")
-	entries := kittest.JSON(s.t, kittest.Must(s.API.Audit(s.t.Context(), client.AuditQuery{Action: "sendMessage"}))(s.t))
+	entries := kittest.JSON(s.t, kittest.Must(s.API.Call(s.t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Action: "sendMessage"}))(s.t))
 	kittest.WantText(s.t, entries, "channel/"+whoami, "status 200")
 	s.equal("the audit log has the key", strings.Contains(entries, key), false)
 
@@ -102,14 +105,14 @@ func (s *site) sendRequests() {
 	s.equal("the order", sent.Status, http.StatusCreated)
 	kittest.Must(s.send("demo.orders.queued", channelapi.ChannelMessage{Content: []byte(strings.Replace(order, "PO-1002", "PO-7", 1))}))(s.t)
 	testkit.Eventually(s.t, "the queued order is stored, and the first has a trace", func() bool {
-		page, err := s.API.Messages(s.t.Context(), client.MessageQuery{CID: sent.CID})
+		page, err := s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{CID: sent.CID})
 		return err == nil && len(page.Items) > 0 && s.Do(http.MethodGet, "/demo/orders/PO-7", "").Status == http.StatusOK
 	})
 }
 
 func (s *site) sendSample() {
 	s.equal("the table is missing", s.tableRows(integrationapi.RowsInput{}).Missing, true)
-	sample := kittest.Must(client.Call(s.t.Context(), s.API, integrationapi.ShowIntegrationSample, wire.Name{Name: s.name}))(s.t)
+	sample := kittest.Must(s.API.Call(s.t.Context(), integrationapi.ShowIntegrationSample, wire.Name{Name: s.name}))(s.t)
 	file := channelapi.ChannelMessage{File: sample.Name, Content: sample.Content}
 	for range 2 {
 		kittest.Must(s.send(s.name, file))(s.t)
@@ -121,9 +124,9 @@ func (s *site) sendSample() {
 	s.equal("one row", s.tableRows(integrationapi.RowsInput{Key: "CABLE-5M"}).Rows[0][:3], []string{"CABLE-5M", "Cable, 5 m", "400"})
 	s.equal("a key with SQL", len(s.tableRows(integrationapi.RowsInput{Key: "' OR 1=1 --"}).Rows), 0)
 
-	s.must(s.API.PauseIntegration(s.t.Context(), s.name))
+	s.must(s.API.Do(s.t.Context(), integrationapi.PauseIntegration, wire.Name{Name: s.name}))
 	s.wantUnsent(s.name, file, channelapi.CodePaused)
-	s.must(s.API.ResumeIntegration(s.t.Context(), s.name))
+	s.must(s.API.Do(s.t.Context(), integrationapi.ResumeIntegration, wire.Name{Name: s.name}))
 }
 
 // sendFiles uses a channel that leaves its files in the folder for an hour.
@@ -151,24 +154,24 @@ func (s *site) sendWithRoles() {
 	s.Apply("{kind: monitoring, name: monitoring, spec: {messages: {read_role: admin}}}")
 	for _, c := range s.newCallers(odb.Admin) {
 		as := nodetest.NewClient(s.t, s.Control, s.CA, c.token)
-		_, err := client.Call(s.t.Context(), as, channelapi.SendMessage, wire.NameAndBody[channelapi.ChannelMessage]{Name: "demo.orders.list"})
+		_, err := as.Call(s.t.Context(), channelapi.SendMessage, wire.NameAndBody[channelapi.ChannelMessage]{Name: "demo.orders.list"})
 		s.equal(c.account+" may send", err == nil, c.role.Includes(odb.Operator))
-		_, err = client.Call(s.t.Context(), as, integrationapi.ListIntegrationRows, integrationapi.RowsInput{Name: s.name})
+		_, err = as.Call(s.t.Context(), integrationapi.ListIntegrationRows, integrationapi.RowsInput{Name: s.name})
 		s.equal(c.account+" may read rows", err == nil, c.role == odb.Admin)
 	}
-	entries := kittest.Must(s.API.Audit(s.t.Context(), client.AuditQuery{Action: "listIntegrationRows", Outcome: odb.AuditDone}))(s.t)
+	entries := kittest.Must(s.API.Call(s.t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Action: "listIntegrationRows", Outcome: odb.AuditDone}))(s.t)
 	kittest.WantText(s.t, kittest.JSON(s.t, entries), "admin-with-admin", "outgoing/demo.db")
 }
 
 func (s *site) rejectPurchase() {
-	ref := api.WorkflowRunRef{Workflow: "demo.purchases.approve", ID: "PR-1001"}
+	ref := workflowapi.WorkflowRunRef{Workflow: "demo.purchases.approve", ID: "PR-1001"}
 	reaches := func(state, text string) {
 		testkit.Eventually(s.t, "the run is "+state, func() bool {
-			run, err := s.API.WorkflowRun(s.t.Context(), ref.Workflow, ref.ID)
+			run, err := s.API.Call(s.t.Context(), workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: ref.Workflow, ID: ref.ID})
 			return err == nil && run.State == state && strings.Contains(kittest.JSON(s.t, run), text)
 		})
 	}
 	reaches("waiting", "PR-1001")
-	kittest.Must(s.API.ActOnWorkflowRuns(s.t.Context(), api.RunSignal, api.WorkflowAction{Runs: []api.WorkflowRunRef{ref}, Signal: "rejected"}))(s.t)
+	kittest.Must(s.API.ActOnWorkflowRuns(s.t.Context(), workflowapi.RunSignal, workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{ref}, Signal: "rejected"}))(s.t)
 	reaches("done", "release")
 }

@@ -15,11 +15,15 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // site is a node with the folder "out". Its methods concern the integration that was deployed last.
@@ -134,7 +138,7 @@ func (s *site) deployModel(m model.Model) {
 	for path, text := range result.Files {
 		files[path] = []byte(text)
 	}
-	_, err := s.API.Deploy(s.t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage(m.Name, files)}})
+	_, err := s.API.Call(s.t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage(m.Name, files)}}))
 	s.must(err)
 	for _, d := range slices.Concat(result.Queues, result.Definitions) {
 		text, err := json.Marshal(map[string]any{"kind": d.Kind, "name": d.Name, "spec": d.Spec})
@@ -160,16 +164,16 @@ func (s *site) post(body string) {
 	}
 }
 
-func (s *site) runJob() client.Run {
+func (s *site) runJob() jobapi.Run {
 	s.t.Helper()
 	testkit.Succeeds(s.t, func() error {
-		runs, err := s.API.Runs(s.t.Context(), client.RunQuery{Job: s.name})
-		if slices.ContainsFunc(runs.Items, func(r client.Run) bool { return r.State == "started" }) {
+		runs, err := s.API.Call(s.t.Context(), jobapi.ListRuns, jobapi.ListRunsInput{Job: s.name})
+		if slices.ContainsFunc(runs.Items, func(r jobapi.Run) bool { return r.State == "started" }) {
 			return fmt.Errorf("the job %s is still running", s.name)
 		}
 		return err
 	})
-	run, err := s.API.RunJob(s.t.Context(), s.name, nil)
+	run, err := s.API.Call(s.t.Context(), jobapi.RunJobOp, wire.WithNameAndBody(s.name, jobapi.RunJob{}))
 	s.must(err)
 	return run
 }
@@ -200,7 +204,7 @@ func (s *site) await(states ...string) integrationapi.Run {
 				return nil
 			}
 		}
-		jobRuns, _ := s.API.Runs(s.t.Context(), client.RunQuery{Job: s.name})
+		jobRuns, _ := s.API.Call(s.t.Context(), jobapi.ListRuns, jobapi.ListRunsInput{Job: s.name})
 		return fmt.Errorf("%s has no new run in the states %v: %+v; runs of its job: %+v", s.name, states, activity.Runs, jobRuns.Items)
 	})
 	return s.last
@@ -249,7 +253,7 @@ func (s *site) rejected(line int, reason string) string {
 func (s *site) deadLetter() (id string) {
 	s.t.Helper()
 	testkit.Succeeds(s.t, func() error {
-		page, err := s.API.Messages(s.t.Context(), client.MessageQuery{Channel: s.name, Unresolved: true})
+		page, err := s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: s.name, Unresolved: true})
 		if len(page.Items) != 1 {
 			return fmt.Errorf("got the unresolved messages %+v, %w; want one", page.Items, err)
 		}
@@ -262,11 +266,11 @@ func (s *site) deadLetter() (id string) {
 // resend resends a message or a rejected record, with a correction unless that is empty.
 func (s *site) resend(id, correction string) {
 	s.t.Helper()
-	in := client.Resend{IDs: []string{id}}
+	in := messageapi.Resend{IDs: []string{id}}
 	if correction != "" {
 		in.Input = &correction
 	}
-	out, err := s.API.Resend(s.t.Context(), in)
+	out, err := s.API.Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(in))
 	if err != nil || len(out.Items) != 1 || out.Items[0].Outcome != "done" {
 		s.t.Fatalf("the resend returned %+v, %v", out, err)
 	}

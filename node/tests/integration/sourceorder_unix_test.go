@@ -15,6 +15,8 @@ import (
 	"signalbox.internal/node"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
 )
 
 // Three files wait for a partner, while the node that has the first one continues, freezes or is killed.
@@ -31,7 +33,7 @@ func TestSharedFolderRunsInOrder(t *testing.T) {
 	first := fleet.Boxes[0]
 	s := siteOf(t, &nodetest.Node{T: t, API: first.API, Info: node.Info{Dir: first.Dir, Control: first.Control, CA: first.CA, Token: first.Token}})
 	s.becomes("the voters that may fail", "1", func() (any, error) {
-		group, err := s.API.ODBGroup(t.Context())
+		group, err := s.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		return group.Spare, err
 	})
 	s.in = shared

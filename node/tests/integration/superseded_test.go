@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // The first target has accepted a rejected record, and then other values for its key.
@@ -37,7 +37,7 @@ func returnToRejectedValues(s *site, between string) {
 	rejects.Store(between == "rejected")
 	s.passes(first, "A=1", "A=1")
 	if between == "held" {
-		s.resentAs(s.resendOne(client.Resend{IDs: []string{id}, SkipOutdated: true}), "refused", 1, true)
+		s.resentAs(s.resendOne(messageapi.Resend{IDs: []string{id}, SkipOutdated: true}), "refused", 1, true)
 	}
 	rejects.Store(false)
 	accepted.Store(0)

@@ -12,8 +12,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb/sqliteuri"
 )
 
@@ -177,11 +178,11 @@ func distinguishKeys(s *site, db database) {
 	s.done(1, 0, 1)
 	s.hasRows(db, query, "1, x ", "4,", "6,NULL")
 	testkit.Succeeds(s.t, func() error {
-		failed, err := s.API.Messages(s.t.Context(), client.MessageQuery{Channel: s.name, Unresolved: true, Search: "instead of datetime"})
+		failed, err := s.API.Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: s.name, Unresolved: true, Search: "instead of datetime"})
 		if len(failed.Items) != 1 {
 			return fmt.Errorf("got %+v, %w; want the failed file", failed.Items, err)
 		}
-		plan, err := s.API.Resend(s.t.Context(), client.Resend{IDs: []string{failed.Items[0].ID}, DryRun: true})
+		plan, err := s.API.Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{failed.Items[0].ID}, DryRun: true}))
 		if len(plan.Items) != 1 || !plan.Items[0].MayBeOutdated {
 			return fmt.Errorf("got %+v, %w; want a possibly outdated file", plan.Items, err)
 		}

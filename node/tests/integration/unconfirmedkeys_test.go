@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/ops/recovery"
@@ -20,7 +19,7 @@ import (
 func (s *site) unconfirmedKeys(want string) (id string) {
 	s.t.Helper()
 	got := ""
-	for _, item := range kittest.Must(client.Call(s.t.Context(), s.API, todoapi.ListTodo, wire.None{}))(s.t).Items {
+	for _, item := range kittest.Must(s.API.Call(s.t.Context(), todoapi.ListTodo, wire.None{}))(s.t).Items {
 		if item.Kind == todoapi.KindUnconfirmedKeys && item.Subject == s.name {
 			got, id = fmt.Sprint(item.Count, " ", item.Unconfirmed.Reason), item.Unconfirmed.ID
 		}
@@ -30,8 +29,8 @@ func (s *site) unconfirmedKeys(want string) (id string) {
 }
 
 func (s *site) decideKeys(id, action string) error {
-	in := wire.NameAndBody[integrationapi.KeysDecision]{Name: s.name, Body: integrationapi.KeysDecision{ID: id, Action: action}}
-	_, err := client.Call(s.t.Context(), s.API, integrationapi.DecideUnconfirmedKeys, in)
+	in := wire.WithNameAndBody(s.name, integrationapi.KeysDecision{ID: id, Action: action})
+	_, err := s.API.Call(s.t.Context(), integrationapi.DecideUnconfirmedKeys, in)
 	return err
 }
 

@@ -6,9 +6,15 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // beforeBuilder is the last release without integrations.
@@ -22,7 +28,7 @@ func TestIntegrationsWaitForEveryMember(t *testing.T) {
 	s, ctx, first, last := &site{t: t}, t.Context(), f.Boxes[0], f.Boxes[2]
 	stop := func(b *nodetest.Box) {
 		testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {
-			group, err := first.API.ODBGroup(ctx)
+			group, err := first.API.Call(ctx, placementapi.ShowODBGroup, wire.None{})
 			return err == nil && group.Spare > 0
 		})
 		s.must(b.Stop())
@@ -37,24 +43,30 @@ func TestIntegrationsWaitForEveryMember(t *testing.T) {
 		b.Start()
 	}
 	promotion := s.promotion()
-	promotion.Documents = append(promotion.Documents, client.Document{Name: "out.yaml", Text: "{kind: outgoing, name: out, spec: {type: folder, folder: {root: out}}}"})
+	promotion.Documents = append(promotion.Documents, projectapi.Document{Name: "out.yaml", Text: "{kind: outgoing, name: out, spec: {type: folder, folder: {root: out}}}"})
 	allRejected := func() {
 		const reason = "uses the integration builder, which is not supported by node "
-		testkit.Succeeds(t, func() error { _, err := first.API.Project(ctx); return err })
-		_, err := first.API.Deploy(ctx, client.DeployRequest{Packages: promotion.Packages, Force: true})
+		testkit.Succeeds(t, func() error {
+			_, err := first.API.Call(ctx, projectapi.ExportProject, projectapi.ExportProjectInput{})
+			return err
+		})
+		_, err := first.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: promotion.Packages, Force: true}))
 		s.refused(err, reason)
-		_, err = first.API.Apply(ctx, client.ApplyRequest{Packages: promotion.Packages, Documents: promotion.Documents})
+		_, err = first.API.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Packages: promotion.Packages, Documents: promotion.Documents}))
 		s.refused(err, reason)
-		_, err = first.API.PlanMerge(ctx, promotion)
+		_, err = first.API.Call(ctx, promotionapi.PlanMerge, wire.WithBody(promotion))
 		s.refused(err, reason)
-		_, err = first.API.Merge(ctx, promotion)
+		_, err = first.API.Call(ctx, promotionapi.MergeOp, wire.WithBody(promotion))
 		s.refused(err, reason)
 	}
 	allRejected()
 	stop(last)
 	allRejected()
 	last.Start()
-	testkit.Succeeds(t, func() error { _, err := first.API.Merge(ctx, promotion); return err })
+	testkit.Succeeds(t, func() error {
+		_, err := first.API.Call(ctx, promotionapi.MergeOp, wire.WithBody(promotion))
+		return err
+	})
 	s.becomes("the upgraded node", "200", func() (any, error) {
 		got, err := nodetest.TryDo(ctx, http.MethodPost, last.Traffic+"/direct", `{"n":1}`, "Content-Type", "application/json")
 		return got.Status, err
@@ -78,19 +90,19 @@ func TestBinaryRollbackRetainsRecords(t *testing.T) {
 	s.drop("a.csv", "sku;qty\nA;1\nB;0\n")
 	s.done(1, 0, 1)
 	id := s.rejected(3, "422")
-	s.must(s.API.PauseIntegration(ctx, s.name))
+	s.must(s.API.Do(ctx, integrationapi.PauseIntegration, wire.Name{Name: s.name}))
 	s.drop("b.csv", "sku;qty\nC;3\n")
 	s.must(process.Stop())
 
 	process, s = up(testkit.BinaryOf(t, beforeBuilder))
-	out, err := s.API.Resend(ctx, client.Resend{IDs: []string{id}})
+	out, err := s.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{id}}))
 	s.must(err)
 	s.equal("a resend by the earlier release", out.Items[0].Outcome, "skipped")
 	s.must(process.Stop())
 
 	_, s = up(kittest.Binary(t))
 	s.equal("state", s.summary().State, "paused")
-	s.must(s.API.ResumeIntegration(ctx, s.name))
+	s.must(s.API.Do(ctx, integrationapi.ResumeIntegration, wire.Name{Name: s.name}))
 	s.totals("{3 2 0 1} runs=2 records=1 messages=1")
 	s.resend(id, `{"sku":"B","qty":2}`)
 	s.equal("accepted", partner, "A=1 C=3 B=2")

@@ -7,9 +7,13 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 const orderWorkflow = `import { service, workflow } from "@signalbox/sdk";
@@ -23,20 +27,20 @@ export const fulfil = workflow({
 export const reserve = service({ name: "sales.reserve", handle: (c) => ({ [c.variable("field")]: { amount: 1 } }) });`
 
 // verifies merges a change, runs the traffic, and waits for a reason or result. It returns the final reading.
-func (s *site) verifies(change api.MergeRequest, traffic func(), want string) api.CallVerification {
+func (s *site) verifies(change promotionapi.MergeRequest, traffic func(), want string) promotionapi.CallVerification {
 	s.t.Helper()
-	ask := api.VerifyRequest{Revision: kittest.Must(s.API.Merge(s.t.Context(), change))(s.t).Revision}
-	ask.Checkpoint = kittest.Must(s.API.Verify(s.t.Context(), ask))(s.t).Checkpoint
+	ask := promotionapi.VerifyRequest{Revision: kittest.Must(s.API.Call(s.t.Context(), promotionapi.MergeOp, wire.WithBody(change)))(s.t).Revision}
+	ask.Checkpoint = kittest.Must(s.API.Call(s.t.Context(), promotionapi.VerifyRevision, wire.WithBody(ask)))(s.t).Checkpoint
 	traffic()
 	s.becomes("the verification", want, func() (any, error) {
-		got, err := s.API.Verify(s.t.Context(), ask)
+		got, err := s.API.Call(s.t.Context(), promotionapi.VerifyRevision, wire.WithBody(ask))
 		if cmp.Or(got.Reason, got.Result) == want {
 			return want, err
 		}
 		return got, err
 	})
 	ask.Final = true
-	return kittest.Must(s.API.Verify(s.t.Context(), ask))(s.t)
+	return kittest.Must(s.API.Call(s.t.Context(), promotionapi.VerifyRevision, wire.WithBody(ask)))(s.t)
 }
 
 func (s *site) startOrders(state string, numbers ...int) {
@@ -44,7 +48,7 @@ func (s *site) startOrders(state string, numbers ...int) {
 	for _, n := range numbers {
 		s.Do(http.MethodPost, "/orders", fmt.Sprintf(`{"no":%d}`, n), "Content-Type", "application/json")
 		s.becomes("the run", state, func() (any, error) {
-			run, err := s.API.WorkflowRun(s.t.Context(), "sales.fulfil", fmt.Sprint("order-", n))
+			run, err := s.API.Call(s.t.Context(), workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: "sales.fulfil", ID: fmt.Sprint("order-", n)})
 			return run.State, err
 		})
 	}
@@ -54,11 +58,11 @@ func TestVerificationCountsRuns(t *testing.T) {
 	t.Parallel()
 	s := newSite(t)
 	s.Apply("{kind: variable, name: field, spec: {value: total}}")
-	release := func(code string) api.MergeRequest {
-		return api.MergeRequest{
-			Source:    api.ProjectSource{ID: "git"},
-			Documents: []api.Document{{Name: "project.yaml", Text: "{kind: channel, name: orders, spec: {method: POST, path: /orders, service: sales.fulfil}}"}},
-			Packages:  []api.Package{client.NewPackage("sales", map[string][]byte{"main.ts": []byte(code)})},
+	release := func(code string) promotionapi.MergeRequest {
+		return promotionapi.MergeRequest{
+			Source:    projectapi.ProjectSource{ID: "git"},
+			Documents: []projectapi.Document{{Name: "project.yaml", Text: "{kind: channel, name: orders, spec: {method: POST, path: /orders, service: sales.fulfil}}"}},
+			Packages:  []api.Package{api.NewPackage("sales", map[string][]byte{"main.ts": []byte(code)})},
 		}
 	}
 	s.verifies(release(orderWorkflow), func() { s.startOrders("done", 1, 2) }, "passed")
@@ -66,18 +70,18 @@ func TestVerificationCountsRuns(t *testing.T) {
 	broken := strings.Replace(orderWorkflow, "reserved.total", "order.total", 1)
 	failed := s.verifies(release(broken), func() { s.startOrders("parked", 3, 4) }, "runs_failed")
 	kittest.WantText(t, failed.Detail, "workflow/sales.fulfil", "2 were parked", `"order-4": code_failed`, "0 and 0 of 2 before")
-	s.equal("the result", failed.Result, api.VerificationFailed)
-	kittest.Must(s.API.Revert(t.Context(), api.RevertRequest{Revision: failed.Revision}))(t)
+	s.equal("the result", failed.Result, promotionapi.VerificationFailed)
+	kittest.Must(s.API.Call(t.Context(), promotionapi.Revert, wire.WithBody(promotionapi.RevertRequest{Revision: failed.Revision})))(t)
 
 	// The runs that are still parked do not count against the fix.
 	s.verifies(release(orderWorkflow+"\n// fixed"), func() { s.startOrders("done", 5) }, "passed")
 
 	// Only the step uses the variable, and its calls succeed.
 	s.Apply("{kind: variable, name: field, spec: {value: sum}}")
-	ask := api.VerifyRequest{Revision: kittest.Must(s.API.Status(t.Context()))(t).Revision}
-	ask.Checkpoint = kittest.Must(s.API.Verify(t.Context(), ask))(t).Checkpoint
+	ask := promotionapi.VerifyRequest{Revision: kittest.Must(s.API.Call(t.Context(), statusapi.GetStatus, wire.None{}))(t).Revision}
+	ask.Checkpoint = kittest.Must(s.API.Call(t.Context(), promotionapi.VerifyRevision, wire.WithBody(ask)))(t).Checkpoint
 	s.startOrders("parked", 6)
-	s.equal("after a change of the variable", kittest.Must(s.API.Verify(t.Context(), ask))(t).Reason, "runs_failed")
+	s.equal("after a change of the variable", kittest.Must(s.API.Call(t.Context(), promotionapi.VerifyRevision, wire.WithBody(ask)))(t).Reason, "runs_failed")
 }
 
 func TestVerificationCountsRecords(t *testing.T) {
@@ -92,9 +96,9 @@ func TestVerificationCountsRecords(t *testing.T) {
 	file := func(accepted, rejected int) string {
 		return "sku;qty\n" + strings.Repeat("A;1\n", accepted) + strings.Repeat("SKU7;2\n", rejected)
 	}
-	change := func(hours int) api.MergeRequest {
+	change := func(hours int) promotionapi.MergeRequest {
 		text := fmt.Sprintf("{kind: job, name: nightly, spec: {service: stock.run, interval: %dh, start: '2099-01-01 00:00'}}", hours)
-		return api.MergeRequest{Source: api.ProjectSource{ID: "git"}, Documents: []api.Document{{Name: "project.yaml", Text: text}}}
+		return promotionapi.MergeRequest{Source: projectapi.ProjectSource{ID: "git"}, Documents: []projectapi.Document{{Name: "project.yaml", Text: text}}}
 	}
 	s.drop("a.csv", file(16, 4))
 	s.done(16, 0, 4)

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 )
 
 // Check ends the test if err is not nil.
@@ -48,7 +48,7 @@ func WantNoText(tb testing.TB, got string, parts ...string) {
 // WantProblem fails the test unless err is a response of the admin API with this status and text.
 func WantProblem(tb testing.TB, err error, status int, text string) {
 	tb.Helper()
-	p, ok := errors.AsType[*client.Problem](err)
+	p, ok := errors.AsType[*api.Problem](err)
 	if !ok || p.Status != status || !strings.Contains(p.Error(), text) {
 		tb.Errorf("got %v, want %d with %q", err, status, text)
 	}

@@ -8,6 +8,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // Define creates or replaces one definition.
@@ -42,7 +44,7 @@ func AwaitMembers(tb testing.TB, nodes ...*nodetest.Node) {
 func AwaitProblem(tb testing.TB, n *nodetest.Node, part string) {
 	tb.Helper()
 	testkit.Succeeds(tb, func() error {
-		problems, err := n.API.Problems(tb.Context())
+		problems, err := n.API.List(tb.Context(), statusapi.ListProblems, wire.None{})
 		if !strings.Contains(fmt.Sprint(problems), part) {
 			return fmt.Errorf("want %q among %v: %w", part, problems, err)
 		}

@@ -14,11 +14,14 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
@@ -57,16 +60,16 @@ name: weekdays
 spec: {service: signalbox.echo, cron: "0 0 10 ? * 2-6", enabled: false}
 `
 
-func applyText(t *testing.T, c *client.Client, text string) (client.Applied, error) {
+func applyText(t *testing.T, c *client.Client, text string) (revisionapi.Applied, error) {
 	t.Helper()
-	return c.Apply(t.Context(), client.ApplyRequest{Documents: []api.Document{{Name: "all.yaml", Text: text}}})
+	return c.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "all.yaml", Text: text}}}))
 }
 
 // settingsToReview returns the to-do items of the kind setting, as SUBJECT:REASON.
 func settingsToReview(t *testing.T, c *client.Client) string {
 	t.Helper()
 	var all []string
-	for _, item := range kittest.Must(client.Call(t.Context(), c, todoapi.ListTodo, wire.None{}))(t).Items {
+	for _, item := range kittest.Must(c.Call(t.Context(), todoapi.ListTodo, wire.None{}))(t).Items {
 		if item.Kind == todoapi.KindSetting {
 			all = append(all, item.Subject+":"+item.Reason)
 		}
@@ -111,9 +114,9 @@ func TestFormerDefaultsAcrossAnUpgrade(t *testing.T) {
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, beforeSafeDefaults), Older: true, Nodes: 3, ODB: "replicated", Fixed: true})
 	first, last := f.Boxes[0], f.Boxes[2]
 	specOn := func(b *nodetest.Box, kind, name string) string {
-		return string(kittest.Must(b.API.Definition(ctx, kind, name))(t).Spec)
+		return string(kittest.Must(b.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: kind, Name: name}))(t).Spec)
 	}
-	applyOn := func(b *nodetest.Box, text string) (applied client.Applied) {
+	applyOn := func(b *nodetest.Box, text string) (applied revisionapi.Applied) {
 		nodetest.Eventually(t, func() (err error) { // a restart causes an election
 			applied, err = applyText(t, b.API, text)
 			return err
@@ -143,9 +146,9 @@ func TestFormerDefaultsAcrossAnUpgrade(t *testing.T) {
 			return nil
 		})
 	}
-	kittest.Must(first.API.FreeStorage(ctx))(t) // with a command that the old replicas can apply
+	kittest.Must(first.API.Call(ctx, placementapi.FreeStorage, wire.None{}))(t) // with a command that the old replicas can apply
 	nodetest.Eventually(t, func() error {
-		report, err := first.API.CheckODB(ctx)
+		report, err := first.API.Call(ctx, placementapi.CheckODB, wire.None{})
 		equal := func(f odb.Finding) bool { return f.Message == "all 3 replicas are equal" }
 		if err == nil && !slices.ContainsFunc(report.Findings, equal) {
 			err = fmt.Errorf("the replicas of the two releases are not equal: %+v", report.Findings)
@@ -170,7 +173,7 @@ func TestFormerDefaultsAcrossAnUpgrade(t *testing.T) {
 
 	review := func(kind, name string, adopt bool) error {
 		in := definitionapi.ReviewSettingInput{Kind: kind, Name: name, Body: definitionapi.SettingDecision{Adopt: adopt}}
-		_, err := client.Call(ctx, last.API, definitionapi.ReviewSetting, in)
+		_, err := last.API.Call(ctx, definitionapi.ReviewSetting, in)
 		return err
 	}
 	kittest.WantProblem(t, review("security", "tokens", true), http.StatusUnprocessableEntity, "set that field")
@@ -184,7 +187,7 @@ func TestFormerDefaultsAcrossAnUpgrade(t *testing.T) {
 		t.Error("an unsigned parameter reaches the service after the safe value was adopted")
 	}
 
-	kittest.Must(last.API.Rollback(ctx, client.RollbackRequest{Revision: beforeUpgrade}))(t)
+	kittest.Must(last.API.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: beforeUpgrade})))(t)
 	awaitSettings(t, last.API, "hook:unsigned_params sensors:unbuffered_mqtt")
 	kittest.WantText(t, specOn(last, "security", "tokens"), `"audience":["*"]`)
 	if !mergesParameters(t, last) {
@@ -227,13 +230,13 @@ spec: {type: modbus, host: 127.0.0.1, port: 1, modbus: {framing: rtu}, ping_ever
 	n.Apply(listener("router", address, ", enabled: false") + listener("store", address, ""))
 
 	n.Apply("kind: variable\nname: other\nspec: {value: '" + testkit.Address(t) + "'}\n---\n" + listener("router", "{var: other}", ""))
-	variable := kittest.Must(n.API.Definition(t.Context(), "variable", "other"))(t)
+	variable := kittest.Must(n.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "variable", Name: "other"}))(t)
 	variable.Spec = fmt.Appendf(nil, `{"value":%q}`, address)
 	_, err := n.API.UpdateDefinition(t.Context(), variable, "")
 	kittest.WantProblem(t, err, http.StatusUnprocessableEntity, "channel store already listens")
 
 	awaitSettings(t, n.API, "")
-	nodetest.Join(t, "second", n.JoinToken(client.CreateJoinToken{}).Token)
+	nodetest.Join(t, "second", n.JoinToken(joinapi.CreateJoinToken{}).Token)
 	awaitSettings(t, n.API, "line:shared_line sensors:buffer_choice")
 	n.Apply(devices) // unchanged
 	rejects(strings.Replace(devices, "topics: [a]", "topics: [b]", 1), "readings.buffer=memory")

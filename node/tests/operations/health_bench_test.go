@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // TestCostWith500Services times status requests on three nodes. A new revision invalidates the
@@ -37,12 +39,12 @@ func TestCostWith500Services(t *testing.T) {
 			post(t, nodes[i%len(nodes)], step.times, fmt.Sprintf("/s%d", i/len(nodes)), step.body, step.status)
 		}
 		var fresh, cached []time.Duration
-		var h *client.ClusterHealth
+		var h *healthapi.ClusterHealth
 		for i := range 21 {
 			first.Apply(fmt.Sprintf("kind: alert\nname: disk\nspec: {condition: disk, enabled: false, description: %s %d}\n", step.name, i))
 			for _, into := range []*[]time.Duration{&fresh, &cached} {
 				begin := time.Now()
-				h = kittest.Must(first.API.Status(t.Context()))(t).Health
+				h = kittest.Must(first.API.Call(t.Context(), statusapi.GetStatus, wire.None{}))(t).Health
 				*into = append(*into, time.Since(begin))
 			}
 		}

@@ -10,10 +10,15 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func TestConnectionFailuresHaveCauses(t *testing.T) {
@@ -35,16 +40,16 @@ func TestConnectionFailuresHaveCauses(t *testing.T) {
 		`{"type":"smtp",` + host + allow:                                                  base.CauseConnectionRefused,
 		`{"type":"ftp","username":"a",` + host + "}":                                      base.CauseAddressBlocked,
 	} {
-		got, err := n.API.TestConnection(ctx, client.TestConnection{Name: "draft", Spec: json.RawMessage(spec)})
+		got, err := n.API.Call(ctx, connectionapi.TestConnectionOp, wire.WithBody(connectionapi.TestConnection{Name: "draft", Spec: json.RawMessage(spec)}))
 		if err != nil || !got.Cause.Is(want) {
 			t.Errorf("%s: got %+v for %q (%v), want %s", spec, got.Cause, got.Error, err, want)
 		}
 	}
 
 	kittest.Define(t, n, "outgoing", "erp", map[string]any{"type": "http", "url": plain.URL})
-	ping := kittest.Must(n.API.Ping(ctx, "erp"))(t)
-	finding := expect(t, n, client.HealthCritical, "connection-down outgoing/erp").Findings[0]
-	for _, cause := range []*base.Cause{ping.Cause, finding.Cause, kittest.Must(n.API.Connections(ctx))(t)[0].Cause} {
+	ping := kittest.Must(n.API.Call(ctx, connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "erp"}))(t)
+	finding := expect(t, n, healthapi.HealthCritical, "connection-down outgoing/erp").Findings[0]
+	for _, cause := range []*base.Cause{ping.Cause, finding.Cause, kittest.Must(n.API.List(ctx, statusapi.ListConnections, statusapi.ListConnectionsInput{}))(t)[0].Cause} {
 		if !cause.Is(base.CauseAddressBlocked) || cause.Params["address"] != "127.0.0.1" {
 			t.Errorf("got %+v, want the blocked address", cause)
 		}
@@ -54,7 +59,7 @@ func TestConnectionFailuresHaveCauses(t *testing.T) {
 	n.Apply("{kind: channel, name: send, spec: {path: /send, method: POST, service: send}}")
 	n.Do(http.MethodPost, "/send", "{}", "Content-Type", "application/json")
 	testkit.Succeeds(t, func() error {
-		list, err := n.API.Messages(ctx, client.MessageQuery{Service: "send"})
+		list, err := n.API.Call(ctx, messageapi.ListMessages, messageapi.MessageQuery{Service: "send"})
 		if err != nil || len(list.Items) == 0 || !list.Items[0].Diagnosis.Is(base.CauseAddressBlocked) || list.Items[0].Diagnosis.Params["connection"] != "erp" {
 			return fmt.Errorf("got the messages %+v (%w), want one that names the connection", list.Items, err)
 		}
@@ -77,9 +82,9 @@ func TestBrokenNotifierAndLocalBackupAreFindings(t *testing.T) {
 {kind: alert, name: notifier-failed, spec: {condition: notifier_failed}}]`)
 
 	// The replaced rules fire at once, so the notifier fails on a real alert.
-	expect(t, n, client.HealthWarning, "notifier-failed notifier/hook", "backup-local backup/nightly")
+	expect(t, n, healthapi.HealthWarning, "notifier-failed notifier/hook", "backup-local backup/nightly")
 	testkit.Succeeds(t, func() error {
-		alerts, err := n.API.Alerts(ctx)
+		alerts, err := n.API.Call(ctx, alertapi.ListAlerts, wire.None{})
 		for _, a := range alerts.Items {
 			if a.Object == "notifier/hook" && a.Cause.Is(base.CauseServerError) {
 				return nil
@@ -88,5 +93,5 @@ func TestBrokenNotifierAndLocalBackupAreFindings(t *testing.T) {
 		return fmt.Errorf("got the alerts %+v (%w), want one with a cause", alerts.Items, err)
 	})
 	works.Store(true)
-	expect(t, n, client.HealthWarning, "backup-local backup/nightly")
+	expect(t, n, healthapi.HealthWarning, "backup-local backup/nightly")
 }

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 func fileChannel(more string) string {
@@ -30,7 +30,7 @@ func TestFailedFile(t *testing.T) {
 			n.Deploy("work", services)
 			n.Apply(fileChannel("") + settings)
 			writeFile(t, filepath.Join(n.Dir, datadir.Files, "inbox", "order.json"), `{"fail":true}`)
-			if f := expect(t, n, client.HealthWarning, "unresolved service/work").Findings[0]; f.Value != 1 {
+			if f := expect(t, n, healthapi.HealthWarning, "unresolved service/work").Findings[0]; f.Value != 1 {
 				t.Errorf("one file counts as %+v", f)
 			}
 		})
@@ -45,7 +45,7 @@ func TestFindingsShowTheirOwnErrors(t *testing.T) {
 	drop := func(name, text string, want map[string]string) {
 		t.Helper()
 		writeFile(t, filepath.Join(n.Dir, datadir.Files, "inbox", name), text)
-		await(t, n, func(h client.ClusterHealth) error {
+		await(t, n, func(h healthapi.ClusterHealth) error {
 			for _, f := range h.Findings {
 				if part, ok := want[fmt.Sprint(f.Name, " ", f.Value)]; !ok || !strings.Contains(f.Detail, part) {
 					return fmt.Errorf("got %+v, want %q", f, want)
@@ -66,9 +66,9 @@ func TestSilentChannel(t *testing.T) {
 	n := startHealthNode(t, nodetest.Options{})
 	n.Deploy("work", services)
 	n.Apply(fileChannel(", expect_every: 1s"))
-	expect(t, n, client.HealthWarning, "channel-silent channel/files")
+	expect(t, n, healthapi.HealthWarning, "channel-silent channel/files")
 	n.Apply(fileChannel(", expect_every: 1h"))
-	expect(t, n, client.HealthOK)
+	expect(t, n, healthapi.HealthOK)
 }
 
 func TestChannelDown(t *testing.T) {
@@ -77,11 +77,11 @@ func TestChannelDown(t *testing.T) {
 	n.Apply(`
 - {kind: outgoing, name: db, spec: {type: sql, driver: sqlite, database: shop.db}}
 - {kind: channel, name: rows, spec: {transport: sql, connection: db, service: work, sql: {table: orders, mode: position}}}`)
-	if f := expect(t, n, client.HealthCritical, "channel-down channel/rows").Findings[0]; !strings.Contains(f.Detail, "orders") {
+	if f := expect(t, n, healthapi.HealthCritical, "channel-down channel/rows").Findings[0]; !strings.Contains(f.Detail, "orders") {
 		t.Errorf("the finding does not name the missing table: %+v", f)
 	}
 	kittest.Must(n.API.Invoke(t.Context(), "create", json.RawMessage(`{}`), ""))(t)
-	expect(t, n, client.HealthOK)
+	expect(t, n, healthapi.HealthOK)
 }
 
 func TestBacklogAndDeadLetters(t *testing.T) {
@@ -95,11 +95,11 @@ func TestBacklogAndDeadLetters(t *testing.T) {
 - {kind: alert, name: backlog, spec: {condition: backlog, threshold: 4}}`)
 	post(t, n, 1, "/fill", `{}`, http.StatusOK)
 	expectValue(t, n, "backlog", 4)
-	expect(t, n, client.HealthWarning, "backlog channel/orders")
+	expect(t, n, healthapi.HealthWarning, "backlog channel/orders")
 
 	n.Apply(subscription(""))
 	expectValue(t, n, "unresolved", 4)
-	expect(t, n, client.HealthWarning, "unresolved service/work")
+	expect(t, n, healthapi.HealthWarning, "unresolved service/work")
 	discardAll(t, n)
-	expect(t, n, client.HealthOK)
+	expect(t, n, healthapi.HealthOK)
 }

@@ -10,10 +10,15 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -32,45 +37,45 @@ func TestClusterIncident(t *testing.T) {
 	nodes := join(t, first, "second", "third")
 	second, third := nodes[1], nodes[2]
 	testkit.Succeeds(t, func() error {
-		g, err := first.API.ODBGroup(t.Context())
+		g, err := first.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		if err == nil && g.Spare != 1 {
 			err = fmt.Errorf("the group is %+v", g)
 		}
 		return err
 	})
-	expect(t, first, client.HealthOK)
+	expect(t, first, healthapi.HealthOK)
 
 	// The rate is that of the cluster, although the calls fail on one node.
 	post(t, second, 30, "/work", `{}`, http.StatusOK)
 	post(t, first, 10, "/work", `{"fail":true}`, http.StatusInternalServerError)
-	kittest.Must(third.API.SetRotation(t.Context(), "third", odb.Draining))(t)
-	kittest.Must(first.API.RunJob(t.Context(), "nightly", nil))(t)
+	kittest.Must(third.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody("third", nodeapi.SetRotation{Rotation: odb.Draining})))(t)
+	kittest.Must(first.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody("nightly", jobapi.RunJob{})))(t)
 	expectValue(t, third, "error-rate", 25)
 	expectValue(t, third, "unresolved", 10)
 	incident := []string{"error-rate service/work", "job-failed job/nightly", "unresolved service/report", "unresolved service/work"}
-	h := expect(t, first, client.HealthCritical, append(incident, "node-drained node/third")...)
+	h := expect(t, first, healthapi.HealthCritical, append(incident, "node-drained node/third")...)
 	if !h.Findings[4].NoAlert {
 		t.Errorf("a drained node alerts: %+v", h.Findings[4])
 	}
 	testkit.Succeeds(t, func() error {
-		var all []client.ClusterHealth
+		var all []healthapi.ClusterHealth
 		for _, n := range nodes {
-			all = append(all, *kittest.Must(n.API.Status(t.Context()))(t).Health)
+			all = append(all, *kittest.Must(n.API.Call(t.Context(), statusapi.GetStatus, wire.None{}))(t).Health)
 		}
 		if !reflect.DeepEqual(all[0], all[1]) || !reflect.DeepEqual(all[0], all[2]) {
 			return fmt.Errorf("the nodes disagree: %+v", all)
 		}
 		return nil
 	})
-	for _, n := range kittest.Must(first.API.Nodes(t.Context()))(t) {
+	for _, n := range kittest.Must(first.API.List(t.Context(), statusapi.ListNodes, wire.None{}))(t) {
 		if r := n.Resources; n.Drained != (n.Name == "third") || r == nil || r.CPUs < 1 || r.MemoryBytes < 1<<20 || r.DiskUsedBytes < 1 || r.DiskUsedBytes > r.DiskTotalBytes {
 			t.Errorf("%s is drained: %t, with the resources %+v", n.Name, n.Drained, r)
 		}
 	}
 
 	stop(t, third)
-	h = expect(t, first, client.HealthCritical, slices.Insert(slices.Clone(incident), 1, "node-down node/third")...)
-	if f := h.Findings[1]; !f.NoAlert || f.Severity != client.HealthWarning || slices.Contains(h.Unchecked, "error_rate") || !slices.Contains(h.Unchecked, "unresolved") {
+	h = expect(t, first, healthapi.HealthCritical, slices.Insert(slices.Clone(incident), 1, "node-down node/third")...)
+	if f := h.Findings[1]; !f.NoAlert || f.Severity != healthapi.HealthWarning || slices.Contains(h.Unchecked, "error_rate") || !slices.Contains(h.Unchecked, "unresolved") {
 		t.Errorf("after stopping the drained node: %+v, unchecked %v", f, h.Unchecked)
 	}
 	if why := health.WhyUnchecked(h.Gaps, "unresolved", "service/work"); !strings.Contains(why, "node third is ") {
@@ -78,8 +83,8 @@ func TestClusterIncident(t *testing.T) {
 	}
 
 	stop(t, second)
-	await(t, first, func(h client.ClusterHealth) error {
-		h.Findings = slices.DeleteFunc(h.Findings, func(f client.Finding) bool { return f.Rule == "unresolved" }) // the job ran on any node
+	await(t, first, func(h healthapi.ClusterHealth) error {
+		h.Findings = slices.DeleteFunc(h.Findings, func(f healthapi.Finding) bool { return f.Rule == "unresolved" }) // the job ran on any node
 		var got []string
 		for _, f := range h.Findings {
 			got = append(got, fmt.Sprint(f.Rule, " ", f.NoAlert))

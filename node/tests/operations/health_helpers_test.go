@@ -9,9 +9,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 const services = `import { service } from "@signalbox/sdk";
@@ -36,7 +40,7 @@ func startHealthNode(t *testing.T, o nodetest.Options) *nodetest.Node {
 // join adds nodes to the cluster of the first one and returns all of them.
 func join(t *testing.T, first *nodetest.Node, names ...string) []*nodetest.Node {
 	t.Helper()
-	nodes, token := []*nodetest.Node{first}, first.JoinToken(client.CreateJoinToken{Uses: len(names)}).Token
+	nodes, token := []*nodetest.Node{first}, first.JoinToken(joinapi.CreateJoinToken{Uses: len(names)}).Token
 	for _, name := range names {
 		nodes = append(nodes, nodetest.Join(t, name, token))
 	}
@@ -45,10 +49,10 @@ func join(t *testing.T, first *nodetest.Node, names ...string) []*nodetest.Node 
 }
 
 // await waits until a node's health passes a check, and returns it.
-func await(t *testing.T, n *nodetest.Node, check func(client.ClusterHealth) error) (h client.ClusterHealth) {
+func await(t *testing.T, n *nodetest.Node, check func(healthapi.ClusterHealth) error) (h healthapi.ClusterHealth) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		s, err := n.API.Status(t.Context())
+		s, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err != nil {
 			return err
 		}
@@ -62,9 +66,9 @@ func await(t *testing.T, n *nodetest.Node, check func(client.ClusterHealth) erro
 }
 
 // expect waits until a node has exactly the given findings, in order. Each is "RULE KIND/NAME".
-func expect(t *testing.T, n *nodetest.Node, state string, findings ...string) client.ClusterHealth {
+func expect(t *testing.T, n *nodetest.Node, state string, findings ...string) healthapi.ClusterHealth {
 	t.Helper()
-	return await(t, n, func(h client.ClusterHealth) error {
+	return await(t, n, func(h healthapi.ClusterHealth) error {
 		var got []string
 		for _, f := range h.Findings {
 			got = append(got, f.Rule+" "+f.Kind+"/"+f.Name)
@@ -79,8 +83,8 @@ func expect(t *testing.T, n *nodetest.Node, state string, findings ...string) cl
 // expectValue waits until a rule has a finding with a value.
 func expectValue(t *testing.T, n *nodetest.Node, rule string, value float64) {
 	t.Helper()
-	await(t, n, func(h client.ClusterHealth) error {
-		if !slices.ContainsFunc(h.Findings, func(f client.Finding) bool { return f.Rule == rule && f.Value == value }) {
+	await(t, n, func(h healthapi.ClusterHealth) error {
+		if !slices.ContainsFunc(h.Findings, func(f healthapi.Finding) bool { return f.Rule == rule && f.Value == value }) {
 			return fmt.Errorf("no finding of %s with the value %v", rule, value)
 		}
 		return nil
@@ -99,10 +103,10 @@ func post(t *testing.T, n *nodetest.Node, times int, path, body string, status i
 func discardAll(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	var ids []string
-	for _, m := range kittest.Must(n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true, Limit: 1000}))(t).Items {
+	for _, m := range kittest.Must(n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true, Limit: 1000}))(t).Items {
 		ids = append(ids, m.ID)
 	}
-	kittest.Must(n.API.Discard(t.Context(), client.Discard{IDs: ids}))(t)
+	kittest.Must(n.API.Call(t.Context(), messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{IDs: ids})))(t)
 }
 
 func writeFile(t *testing.T, path, text string) {

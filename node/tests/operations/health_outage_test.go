@@ -16,10 +16,14 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/alerts"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // partnerUsers computes one connection name, so that only its failures reveal the dependency.
@@ -53,7 +57,7 @@ func TestRejectedCredentials(t *testing.T) {
 - {kind: alert, name: unresolved, spec: {condition: unresolved, enabled: false}}`, url))
 	pingSays := func(ok bool) {
 		t.Helper()
-		if p := kittest.Must(n.API.Ping(t.Context(), "api"))(t); p.OK != ok {
+		if p := kittest.Must(n.API.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "api"}))(t); p.OK != ok {
 			t.Fatalf("the ping is %+v, want ok: %t", p, ok)
 		}
 	}
@@ -61,23 +65,23 @@ func TestRejectedCredentials(t *testing.T) {
 	pingSays(true)
 	ping.Store(http.StatusUnauthorized)
 	pingSays(false)
-	if f := expect(t, n, client.HealthCritical, "credentials-rejected outgoing/api").Findings[0]; f.Affected.String() != "channels work" {
+	if f := expect(t, n, healthapi.HealthCritical, "credentials-rejected outgoing/api").Findings[0]; f.Affected.String() != "channels work" {
 		t.Errorf("the finding affects %q", f.Affected)
 	}
 	post(t, n, 1, "/work", `{}`, http.StatusOK) // only the health check is rejected
-	expect(t, n, client.HealthOK)
+	expect(t, n, healthapi.HealthOK)
 
 	call.Store(http.StatusForbidden)
 	post(t, n, 2, "/work", `{}`, http.StatusInternalServerError)
 	pingSays(true)
 	post(t, n, 4, "/work", `{}`, http.StatusInternalServerError)
 	pingSays(false)
-	if f := expect(t, n, client.HealthCritical, "credentials-rejected outgoing/api", "error-rate service/work").Findings[1]; f.CausedBy != "api" || !f.NoAlert {
+	if f := expect(t, n, healthapi.HealthCritical, "credentials-rejected outgoing/api", "error-rate service/work").Findings[1]; f.CausedBy != "api" || !f.NoAlert {
 		t.Errorf("the error rate is %+v, want it to be part of the connection's incident", f)
 	}
 	call.Store(http.StatusOK)
 	post(t, n, 30, "/work", `{}`, http.StatusOK)
-	expect(t, n, client.HealthOK)
+	expect(t, n, healthapi.HealthOK)
 }
 
 func TestPartnerOutageIsOneIncident(t *testing.T) {
@@ -132,9 +136,9 @@ func TestPartnerOutageIsOneIncident(t *testing.T) {
 	post(t, n, 3, "/queued", `{}`, http.StatusAccepted)
 	post(t, n, 2, "/queued", `{}`, http.StatusServiceUnavailable) // the queue is full, so the sender retries
 	for _, job := range []string{"named", "computed", "unrelated"} {
-		kittest.Must(n.API.RunJob(t.Context(), job, json.RawMessage(`{"to":"api"}`)))(t)
+		kittest.Must(n.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody(job, jobapi.RunJob{Payload: json.RawMessage(`{"to":"api"}`)})))(t)
 	}
-	h := expect(t, n, client.HealthCritical, "connection-down outgoing/api", "job-failed job/computed", "job-failed job/named", "job-failed job/unrelated",
+	h := expect(t, n, healthapi.HealthCritical, "connection-down outgoing/api", "job-failed job/computed", "job-failed job/named", "job-failed job/unrelated",
 		"unresolved service/sync", "unresolved service/work", "backlog channel/queued")
 	for _, f := range h.Findings[1:] {
 		if f.NoAlert != (f.Name != "unrelated") {
@@ -144,7 +148,7 @@ func TestPartnerOutageIsOneIncident(t *testing.T) {
 	if got := h.Findings[0].Affected.String(); got != "channels direct, queued; jobs computed, named" {
 		t.Errorf("the connection affects %q", got)
 	}
-	if got := kittest.Must(n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true, Channel: "queued"}))(t).Items; len(got) > 0 {
+	if got := kittest.Must(n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true, Channel: "queued"}))(t).Items; len(got) > 0 {
 		t.Errorf("rejected requests are unresolved: %+v", got)
 	}
 	last("firing outgoing/api", "firing job/unrelated")
@@ -182,8 +186,8 @@ func TestLatencyAndRejectedRequests(t *testing.T) {
 	post(t, n, 30, "/work", `{not json`, http.StatusBadRequest)
 	expectValue(t, n, "rejected-requests", 75)
 	n.Apply("{kind: alert, name: latency, spec: {condition: latency, threshold: 0.00001}}")
-	expect(t, n, client.HealthWarning, "latency channel/work", "rejected-requests channel/work")
+	expect(t, n, healthapi.HealthWarning, "latency channel/work", "rejected-requests channel/work")
 	post(t, n, 30, "/work", `{}`, http.StatusOK)
 	n.Apply("{kind: alert, name: latency, spec: {condition: latency, threshold: 600}}")
-	expect(t, n, client.HealthOK)
+	expect(t, n, healthapi.HealthOK)
 }

@@ -19,12 +19,25 @@ import (
 	"golang.org/x/crypto/ssh"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/pauseapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -86,7 +99,7 @@ func (p *partners) expectOnly(t *testing.T, names ...string) {
 
 func resume(t *testing.T, n *nodetest.Node, items ...string) {
 	t.Helper()
-	kittest.Must(n.API.ResumeCluster(t.Context(), client.ResumeCluster{Items: items, All: len(items) == 0}))(t)
+	kittest.Must(n.API.Call(t.Context(), pauseapi.ResumeClusterOp, wire.WithBody(pauseapi.ResumeCluster{Items: items, All: len(items) == 0})))(t)
 }
 
 // pauseStopped stops a node and pauses its ODB, as a salvage does. It returns the ODB's file.
@@ -111,7 +124,7 @@ func pauseStopped(t *testing.T, n *nodetest.Node) string {
 func awaitReason(t *testing.T, n *nodetest.Node, channel, text string) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		all, err := n.API.Consumers(t.Context())
+		all, err := n.API.Call(t.Context(), channelapi.ListConsumers, wire.None{})
 		for _, c := range all.Channels {
 			if c.Channel == channel && c.State == "paused" && strings.Contains(c.Reason, text) {
 				return nil
@@ -156,10 +169,10 @@ const everythingThatDials = pausedConnections + `
 // provoke makes the requests that contact partners on demand. Only the partners judge the result.
 func provoke(t *testing.T, n *nodetest.Node) {
 	n.Do("POST", "/send", "0", "Content-Type", "application/json")
-	n.API.Ping(t.Context(), "crm")
-	n.API.TestNotifier(t.Context(), "hook")
-	n.API.BackupFiles(t.Context(), "nightly")
-	n.API.SignInWithDevice(t.Context(), "sso", func(client.OIDCFlow) {})
+	n.API.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "crm"})
+	n.API.Call(t.Context(), alertapi.TestNotifier, wire.Name{Name: "hook"})
+	n.API.List(t.Context(), backupapi.ListBackupFiles, wire.Name{Name: "nightly"})
+	n.API.SignInWithDevice(t.Context(), "sso", func(base.OIDCFlow) {})
 }
 
 // The original is paused too, so that every connection that a partner counts is a fault.
@@ -172,9 +185,9 @@ func TestPausedCopyContactsNoPartner(t *testing.T) {
 	p, definitions := startPartners(t, fmt.Sprintf(everythingThatDials, pem.EncodeToMemory(key), "SHA256:"+strings.Repeat("A", 43)))
 	n.Deploy("paused", pausedServices)
 	n.Apply(definitions)
-	kittest.Must(n.API.Publish(ctx, "orders", client.Publish{Body: []byte("1")}))(t)
-	kittest.Must(n.API.PauseJob(ctx, "held", client.PauseJobs{}))(t)
-	n.JoinToken(client.CreateJoinToken{})
+	kittest.Must(n.API.Call(ctx, topicapi.PublishOp, wire.WithNameAndBody("orders", topicapi.Publish{Body: []byte("1")})))(t)
+	kittest.Must(n.API.Call(ctx, jobapi.PauseJob, wire.WithNameAndBody("held", jobapi.PauseJobs{})))(t)
+	n.JoinToken(joinapi.CreateJoinToken{})
 	var backup bytes.Buffer
 	restore := recovery.RestoreConfig{
 		File: filepath.Join(t.TempDir(), "a.sbx"), Passphrase: "umbrella-kiosk-17-lantern", Dir: filepath.Join(testkit.DataDir(t), "copy"), StartTunnels: true,
@@ -189,7 +202,7 @@ func TestPausedCopyContactsNoPartner(t *testing.T) {
 	}
 	n = nodetest.Start(t, nodetest.Options{Dir: n.Dir})
 	provoke(t, n)
-	if s := kittest.Must(n.API.Status(ctx))(t); s.Pause == nil || s.ODB.State == "up" {
+	if s := kittest.Must(n.API.Call(ctx, statusapi.GetStatus, wire.None{}))(t); s.Pause == nil || s.ODB.State == "up" {
 		t.Fatalf("without the ODB, got the pause %+v and the ODB %+v", s.Pause, s.ODB)
 	}
 	n.Stop()
@@ -198,19 +211,19 @@ func TestPausedCopyContactsNoPartner(t *testing.T) {
 
 	n = nodetest.Start(t, nodetest.Options{Dir: restore.Dir})
 	p.await(t, "relay")
-	if tokens := kittest.Must(n.API.JoinTokens(ctx))(t); len(tokens) > 0 {
+	if tokens := kittest.Must(n.API.List(ctx, joinapi.ListJoinTokens, wire.None{}))(t); len(tokens) > 0 {
 		t.Errorf("the restore revived the join tokens %+v", tokens)
 	}
-	if job := kittest.Must(n.API.Job(ctx, "tick"))(t); job.State != "paused" || !job.Next.IsZero() || job.Pause != nil {
+	if job := kittest.Must(n.API.Call(ctx, jobapi.ShowJob, wire.Name{Name: "tick"}))(t); job.State != "paused" || !job.Next.IsZero() || job.Pause != nil {
 		t.Errorf("a job of the paused cluster is shown as %+v", job)
 	}
 	second := join(t, n, "second")[1]
 	revision := n.Health().Revision
-	files := kittest.Must(n.API.Definition(ctx, "outgoing", "files"))(t)
-	kittest.Must(n.API.RenameDefinition(ctx, files, client.RenameDefinition{Name: "renamed"}))(t)
-	kittest.Must(n.API.Rollback(ctx, client.RollbackRequest{Revision: revision}))(t)
-	for _, bad := range []client.ResumeCluster{{}, {Items: []string{"erp"}}, {Items: []string{"outgoing/erp", "job/none"}}, {All: true, Items: []string{"job/tick"}}} {
-		if _, err := n.API.ResumeCluster(ctx, bad); err == nil {
+	files := kittest.Must(n.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: "files"}))(t)
+	kittest.Must(n.API.RenameDefinition(ctx, files, definitionapi.RenameDefinition{Name: "renamed"}))(t)
+	kittest.Must(n.API.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: revision})))(t)
+	for _, bad := range []pauseapi.ResumeCluster{{}, {Items: []string{"erp"}}, {Items: []string{"outgoing/erp", "job/none"}}, {All: true, Items: []string{"job/tick"}}} {
+		if _, err := n.API.Call(ctx, pauseapi.ResumeClusterOp, wire.WithBody(bad)); err == nil {
 			t.Fatalf("%+v was accepted", bad)
 		}
 	}
@@ -218,16 +231,16 @@ func TestPausedCopyContactsNoPartner(t *testing.T) {
 	awaitReason(t, n, "inbox", "outgoing/files")
 	provoke(t, n)
 	provoke(t, second)
-	if _, err := n.API.RunJob(ctx, "tick", nil); err == nil {
+	if _, err := n.API.Call(ctx, jobapi.RunJobOp, wire.WithNameAndBody("tick", jobapi.RunJob{})); err == nil {
 		t.Error("a manual run was accepted")
 	}
 	awaitRun(t, n, odb.RunSkipped)
 	if runs := runsIn(t, n, odb.RunDone); runs > 0 {
 		t.Errorf("the job ran %d times", runs)
 	}
-	expect(t, n, client.HealthWarning, "paused cluster/signalbox", "inactive tunnel/relay", "unresolved service/send", "backup-failed backup/nightly")
-	review := kittest.Must(n.API.ClusterPause(ctx))(t)
-	orders := review.Items[slices.IndexFunc(review.Items, func(i client.PausedItem) bool { return i.Name == "orders" })]
+	expect(t, n, healthapi.HealthWarning, "paused cluster/signalbox", "inactive tunnel/relay", "unresolved service/send", "backup-failed backup/nightly")
+	review := kittest.Must(n.API.Call(ctx, pauseapi.GetPause, wire.None{}))(t)
+	orders := review.Items[slices.IndexFunc(review.Items, func(i pauseapi.PausedItem) bool { return i.Name == "orders" })]
 	if review.Waiting != 13 || orders.Backlog.Depth != 1 || !slices.Equal(orders.Needs, []string{"outgoing/erp"}) {
 		t.Errorf("got the review %+v", review)
 	}
@@ -238,17 +251,17 @@ func TestPausedCopyContactsNoPartner(t *testing.T) {
 	provoke(t, second)
 	p.await(t, "erp 1", "bank", "redis", "token", "jwks", "files", "traces", "hook", "sso")
 	awaitRun(t, n, odb.RunDone)
-	if job := kittest.Must(n.API.Job(ctx, "held"))(t); job.Pause == nil {
+	if job := kittest.Must(n.API.Call(ctx, jobapi.ShowJob, wire.Name{Name: "held"}))(t); job.Pause == nil {
 		t.Error("the job has lost its own pause")
 	}
-	if all := kittest.Must(n.API.BackupSchedules(ctx))(t); !all[0].Paused {
+	if all := kittest.Must(n.API.List(ctx, backupapi.ListBackupSchedules, wire.None{}))(t); !all[0].Paused {
 		t.Error("the backup schedule has lost its own pause")
 	}
 }
 
 func runsIn(t *testing.T, n *nodetest.Node, state odb.RunState) int {
 	t.Helper()
-	return len(kittest.Must(n.API.Runs(t.Context(), client.RunQuery{Job: "tick", States: []string{string(state)}}))(t).Items)
+	return len(kittest.Must(n.API.Call(t.Context(), jobapi.ListRuns, jobapi.ListRunsInput{Job: "tick", State: []string{string(state)}}))(t).Items)
 }
 
 func awaitRun(t *testing.T, n *nodetest.Node, state odb.RunState) {
@@ -276,12 +289,12 @@ func TestMessagesWaitForPausedConnections(t *testing.T) {
 	n.Apply(definitions)
 	writeFile(t, filepath.Join(n.Dir, "files", "inbox", "a.json"), "3")
 	for topic, body := range map[string]string{"orders": "1", "pay": "2", "count": "4"} {
-		kittest.Must(n.API.Publish(ctx, topic, client.Publish{Body: []byte(body)}))(t)
+		kittest.Must(n.API.Call(ctx, topicapi.PublishOp, wire.WithNameAndBody(topic, topicapi.Publish{Body: []byte(body)})))(t)
 	}
 	resume(t, n, "outgoing/bank", "outgoing/inbox", "channel/orders", "channel/pay", "channel/count", "channel/inbox")
 	awaitReason(t, n, "count", "redis/main")
 	awaitReason(t, n, "pay", "redis/main")
-	kittest.Must(n.API.DeleteDefinition(ctx, kittest.Must(n.API.Definition(ctx, "redis", "main"))(t), ""))(t)
+	kittest.Must(n.API.DeleteDefinition(ctx, kittest.Must(n.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "redis", Name: "main"}))(t), ""))(t)
 	for _, channel := range []string{"orders", "pay", "inbox"} {
 		awaitReason(t, n, channel, "outgoing/erp")
 	}

@@ -9,10 +9,14 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -29,8 +33,8 @@ func TestViewerSeesNoErrorsOfRunsAndChannels(t *testing.T) {
 - {kind: job, name: nightly, spec: {service: work, interval: 1s}}`)
 	writeFile(t, filepath.Join(n.Dir, datadir.Files, "inbox", "a.json"), "{}")
 	writeFile(t, filepath.Join(n.Dir, datadir.Files, "inbox", "b.csv"), "b\n1\n")
-	kittest.Must(n.API.CreateAccount(ctx, client.CreateAccount{Name: "vera", Role: odb.Viewer}))(t)
-	token := kittest.Must(n.API.CreateToken(ctx, client.CreateToken{Account: "vera", NoExpiry: true}))(t)
+	kittest.Must(n.API.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "vera", Role: odb.Viewer})))(t)
+	token := kittest.Must(n.API.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "vera", NoExpiry: true})))(t)
 	viewer := nodetest.NewClient(t, n.Control, n.CA, token.Secret)
 	text := func(v any, err error) string {
 		if err != nil {
@@ -38,23 +42,23 @@ func TestViewerSeesNoErrorsOfRunsAndChannels(t *testing.T) {
 		}
 		return string(kittest.Must(json.Marshal(v))(t))
 	}
-	var failed client.Run
+	var failed jobapi.Run
 	testkit.Succeeds(t, func() error {
-		for _, r := range kittest.Must(n.API.Runs(ctx, client.RunQuery{Job: "nightly"}))(t).Items {
+		for _, r := range kittest.Must(n.API.Call(ctx, jobapi.ListRuns, jobapi.ListRunsInput{Job: "nightly"}))(t).Items {
 			if strings.Contains(r.Reason, "DE02") {
 				failed = r
 			}
 		}
-		if problems := text(viewer.Problems(ctx)); failed.ID == "" || !strings.Contains(problems, "1 failed") || !strings.Contains(problems, "messages are waiting") {
+		if problems := text(viewer.List(ctx, statusapi.ListProblems, wire.None{})); failed.ID == "" || !strings.Contains(problems, "1 failed") || !strings.Contains(problems, "messages are waiting") {
 			return fmt.Errorf("the failed run is %q, and the problems are %s", failed.ID, problems)
 		}
 		return nil
 	})
 	for route, got := range map[string]string{
-		"runs": text(viewer.Runs(ctx, client.RunQuery{})), "run": text(viewer.Run(ctx, failed.ID)),
-		"jobs": text(viewer.Jobs(ctx, client.JobQuery{})), "job": text(viewer.Job(ctx, "nightly")),
-		"why":      text(viewer.WhyNot(ctx, "nightly", failed.Planned.Format(time.RFC3339))),
-		"problems": text(viewer.Problems(ctx)), "status": text(viewer.Status(ctx)), "consumers": text(viewer.Consumers(ctx)),
+		"runs": text(viewer.Call(ctx, jobapi.ListRuns, jobapi.ListRunsInput{})), "run": text(viewer.Call(ctx, jobapi.ShowRun, wire.ID{ID: failed.ID})),
+		"jobs": text(viewer.Call(ctx, jobapi.ListJobs, jobapi.ListJobsInput{})), "job": text(viewer.Call(ctx, jobapi.ShowJob, wire.Name{Name: "nightly"})),
+		"why":      text(viewer.Call(ctx, jobapi.GetWhyNot, jobapi.WhyNotInput{Name: "nightly", At: failed.Planned.Format(time.RFC3339)})),
+		"problems": text(viewer.List(ctx, statusapi.ListProblems, wire.None{})), "status": text(viewer.Call(ctx, statusapi.GetStatus, wire.None{})), "consumers": text(viewer.Call(ctx, channelapi.ListConsumers, wire.None{})),
 	} {
 		if strings.Contains(got, "DE02") {
 			t.Errorf("%s shows a viewer the service's error: %s", route, got)

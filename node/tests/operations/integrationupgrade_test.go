@@ -10,10 +10,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // upsertOf returns an integration that skips the records with one SKU.
@@ -40,7 +42,7 @@ func deployFormer(t *testing.T, b *nodetest.Box, name string, change func(files 
 		files[path] = read(path)
 	}
 	change(files)
-	kittest.Must(b.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage(name, files)}}))(t)
+	kittest.Must(b.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage(name, files)}})))(t)
 	kittest.Must(applyText(t, b.API, string(read("definitions.yaml"))))(t)
 }
 
@@ -91,7 +93,7 @@ func TestIntegrationsRunFromTheirYAMLAfterAnUpgrade(t *testing.T) {
 	}
 
 	keep := func(service string) error {
-		_, err := client.Call(t.Context(), first.API, definitionapi.ReviewSetting, definitionapi.ReviewSettingInput{Kind: "service", Name: service})
+		_, err := first.API.Call(t.Context(), definitionapi.ReviewSetting, definitionapi.ReviewSettingInput{Kind: "service", Name: service})
 		return err
 	}
 	kittest.Check(t, keep("plain.run"))
@@ -101,7 +103,7 @@ func TestIntegrationsRunFromTheirYAMLAfterAnUpgrade(t *testing.T) {
 
 	deployFormer(t, first, "invalid", replaceYAML(upsertOf("invalid", "C")))
 	awaitSkipped(t, first, "invalid", "C")
-	kittest.Must(first.API.RollbackService(t.Context(), "invalid.run", client.RollbackService{}))(t)
+	kittest.Must(first.API.Call(t.Context(), serviceapi.RollbackServiceOp, wire.WithNameAndBody("invalid.run", serviceapi.RollbackService{})))(t)
 	awaitSkipped(t, first, "invalid", "A")
 
 	for _, b := range f.Boxes {

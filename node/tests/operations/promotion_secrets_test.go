@@ -13,10 +13,22 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/logapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/supportapi"
+	"signalbox.internal/node/wire/topicapi"
+	"signalbox.internal/node/wire/trialapi"
 	"signalbox.internal/odb"
 )
 
@@ -68,10 +80,10 @@ func addPartner(t *testing.T, n *nodetest.Node) *testkit.Buffer {
 	return got
 }
 
-func awaitMessages(t *testing.T, n *nodetest.Node, q api.MessageQuery, count int) (found []api.Message) {
+func awaitMessages(t *testing.T, n *nodetest.Node, q messageapi.MessageQuery, count int) (found []messageapi.Message) {
 	t.Helper()
 	testkit.Eventually(t, "the messages are listed", func() bool {
-		found = kittest.Must(n.API.Messages(t.Context(), q))(t).Items
+		found = kittest.Must(n.API.Call(t.Context(), messageapi.ListMessages, q))(t).Items
 		return len(found) >= count
 	})
 	return found
@@ -84,7 +96,7 @@ func TestSecretNeedsAGrant(t *testing.T) {
 	n.Deploy("shop", secretUser("shop.run"))
 	n.Deploy("other", secretUser("shop.other"))
 	kittest.WantInvoke(t, n.API, "shop.run", `{}`, "not found")
-	failed := awaitMessages(t, n, api.MessageQuery{Unresolved: true}, 1)[0]
+	failed := awaitMessages(t, n, messageapi.MessageQuery{Unresolved: true}, 1)[0]
 	n.Apply(secretYAML("value: Jefe, packages: [shop]"))
 	kittest.WantInvoke(t, n.API, "shop.run", `{}`, "not readable")
 	kittest.WantInvoke(t, n.API, "shop.run", sign, signature)
@@ -97,15 +109,15 @@ func TestSecretNeedsAGrant(t *testing.T) {
 		kittest.WantInvoke(t, n.API, "shop.other", input, "not granted")
 	}
 	for input, pkg := range map[string]string{`{}`: "shop", sign: "shop", `{"send":true}`: "shop", `{"call":"shop.run"}`: "other"} {
-		code := client.NewPackage(pkg, map[string][]byte{"a.ts": []byte(secretUser("tried"))})
-		if got := kittest.Must(n.API.TryPackage(ctx, api.TrialRequest{Package: code, Service: "tried", Input: []byte(input), Live: true}))(t); got.Code != "secret.denied" {
+		code := api.NewPackage(pkg, map[string][]byte{"a.ts": []byte(secretUser("tried"))})
+		if got := kittest.Must(n.API.Call(ctx, trialapi.TryPackage, wire.WithBody(trialapi.TrialRequest{Package: code, Service: "tried", Input: []byte(input), Live: true})))(t); got.Code != "secret.denied" {
 			t.Errorf("trial with %s: %+v", input, got)
 		}
 	}
 	if got := partner.String(); got != "/Jefe {\"t\":\"Jefe\"}\n" {
 		t.Errorf("the partner received %q", got)
 	}
-	if refs := kittest.Must(n.API.References(ctx, "secret", "k"))(t); len(refs) != 6 {
+	if refs := kittest.Must(n.API.List(ctx, definitionapi.ListReferences, definitionapi.Key{Kind: "secret", Name: "k"}))(t); len(refs) != 6 {
 		t.Errorf("references: %+v, want three lines in each service", refs)
 	}
 
@@ -114,45 +126,47 @@ func TestSecretNeedsAGrant(t *testing.T) {
 	n.Deploy("store", secretUser("shop.run"))
 	kittest.WantInvoke(t, n.API, "shop.run", `{}`, "not granted to the package store")
 	n.Apply(secretYAML("value: Jefe, packages: [store], readable: true"))
-	resent := kittest.Must(n.API.Resend(ctx, api.Resend{IDs: []string{failed.ID}, Version: "then"}))(t)
+	resent := kittest.Must(n.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{failed.ID}, Version: "then"})))(t)
 	wantWarning(t, []string{fmt.Sprint(resent)}, "not granted to the package shop")
 }
 
 func TestSecretGrantNeedsAnAdminOrANewValue(t *testing.T) {
 	t.Parallel()
 	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
-	dev := nodetest.NewClient(t, n.Control, n.CA, kittest.Must(n.API.CreateToken(ctx, api.CreateToken{Account: "admin", Role: odb.Developer, TTLSeconds: 3600}))(t).Secret)
+	dev := nodetest.NewClient(t, n.Control, n.CA, kittest.Must(n.API.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "admin", Role: odb.Developer, TTLSeconds: 3600})))(t).Secret)
 	denied := func(_ any, err error) {
 		t.Helper()
 		kittest.WantProblem(t, err, http.StatusForbidden, "or a new value")
 	}
-	stored := func() odb.Definition { return kittest.Must(dev.Definition(ctx, "secret", "k"))(t) }
-	retained := fmt.Sprintf("value: {ref: %q}, ", api.SecretPlaceholder)
-	granted := kittest.Must(dev.Merge(ctx, request(secretYAML("value: first-value, packages: [shop, mine]"))))(t)
+	stored := func() odb.Definition {
+		return kittest.Must(dev.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "secret", Name: "k"}))(t)
+	}
+	retained := fmt.Sprintf("value: {ref: %q}, ", projectapi.SecretPlaceholder)
+	granted := kittest.Must(dev.Call(ctx, promotionapi.MergeOp, wire.WithBody(request(secretYAML("value: first-value, packages: [shop, mine]")))))(t)
 	original := stored()
-	revoked := kittest.Must(dev.Merge(ctx, request(secretYAML(retained+"packages: [shop]"))))(t)
+	revoked := kittest.Must(dev.Call(ctx, promotionapi.MergeOp, wire.WithBody(request(secretYAML(retained+"packages: [shop]")))))(t)
 
 	for _, spec := range []string{retained + "packages: [shop, mine]", retained + "packages: [shop], readable: true"} {
-		denied(dev.Merge(ctx, request(secretYAML(spec))))
-		denied(dev.Apply(ctx, plain(request(secretYAML(spec)))))
+		denied(dev.Call(ctx, promotionapi.MergeOp, wire.WithBody(request(secretYAML(spec)))))
+		denied(dev.Call(ctx, projectapi.Apply, wire.WithBody(plain(request(secretYAML(spec))))))
 	}
-	denied(dev.Apply(ctx, plain(request(secretYAML(`value: {ref: "env:SHOP_KEY"}, packages: [shop]`)))))
-	denied(dev.Revert(ctx, api.RevertRequest{Revision: revoked.Revision}))
-	denied(dev.Rollback(ctx, api.RollbackRequest{Revision: granted.Revision}))
+	denied(dev.Call(ctx, projectapi.Apply, wire.WithBody(plain(request(secretYAML(`value: {ref: "env:SHOP_KEY"}, packages: [shop]`))))))
+	denied(dev.Call(ctx, promotionapi.Revert, wire.WithBody(promotionapi.RevertRequest{Revision: revoked.Revision})))
+	denied(dev.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: granted.Revision})))
 	n.Apply("[{kind: variable, name: list, spec: {value: [shop]}}, {kind: variable, name: one, spec: {value: shop}}, {kind: variable, name: flag, spec: {value: false}}]")
 	for _, bound := range []string{"packages: {var: list}", "packages: [{var: one}]", "readable: {var: flag}"} {
-		_, err := dev.Apply(ctx, plain(request(secretYAML(retained+bound))))
+		_, err := dev.Call(ctx, projectapi.Apply, wire.WithBody(plain(request(secretYAML(retained+bound)))))
 		kittest.WantProblem(t, err, http.StatusUnprocessableEntity, "")
 	}
 
 	// A grant that came with a new value does not extend to the old one.
-	kittest.Must(dev.Apply(ctx, plain(request(secretYAML("value: second-value, packages: [shop, mine]")))))(t)
+	kittest.Must(dev.Call(ctx, projectapi.Apply, wire.WithBody(plain(request(secretYAML("value: second-value, packages: [shop, mine]"))))))(t)
 	original.Version = stored().Version
 	denied(dev.UpdateDefinition(ctx, original, ""))
-	renamed := kittest.Must(dev.RenameDefinition(ctx, stored(), api.RenameDefinition{Name: "renamed"}))(t)
+	renamed := kittest.Must(dev.RenameDefinition(ctx, stored(), definitionapi.RenameDefinition{Name: "renamed"}))(t)
 	kittest.Must(dev.DeleteDefinition(ctx, renamed.Definition, ""))(t)
-	denied(dev.CreateDefinition(ctx, "secret", api.CreateDefinition{Name: "k", Spec: original.Spec}))
-	kittest.Must(n.API.Rollback(ctx, api.RollbackRequest{Revision: granted.Revision}))(t)
+	denied(dev.Call(ctx, definitionapi.CreateDefinitionOp, definitionapi.CreateDefinitionInput{Kind: "secret", Body: definitionapi.CreateDefinition{Name: "k", Spec: original.Spec}}))
+	kittest.Must(n.API.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: granted.Revision})))(t)
 }
 
 // Both values contain the marker, which no escaping changes.
@@ -169,14 +183,14 @@ func wantMasked(t *testing.T, what, text string) {
 func wantRecordsMasked(t *testing.T, n *nodetest.Node) {
 	t.Helper()
 	ctx := t.Context()
-	all := []any{kittest.Must(n.API.Logs(ctx, client.LogQuery{}))(t), kittest.Must(n.API.Project(ctx))(t), string(kittest.Must(n.API.Export(ctx))(t))}
-	for _, m := range append(awaitMessages(t, n, api.MessageQuery{Unresolved: true}, 3), awaitMessages(t, n, api.MessageQuery{}, 4)...) {
-		content := kittest.Must(n.API.MessageContent(ctx, m.ID))(t)
+	all := []any{kittest.Must(n.API.Call(ctx, logapi.Logs, logapi.Input{}))(t), kittest.Must(n.API.Call(ctx, projectapi.ExportProject, projectapi.ExportProjectInput{}))(t), string(kittest.Must(n.API.Export(ctx))(t))}
+	for _, m := range append(awaitMessages(t, n, messageapi.MessageQuery{Unresolved: true}, 3), awaitMessages(t, n, messageapi.MessageQuery{}, 4)...) {
+		content := kittest.Must(n.API.Call(ctx, messageapi.GetMessageContent, wire.ID{ID: m.ID}))(t)
 		wantWarning(t, []string{string(kittest.Must(json.Marshal(content))(t))}, "•••")
-		all = append(all, m, content, kittest.Must(n.API.Trace(ctx, m.CID))(t), kittest.Must(n.API.Resend(ctx, api.Resend{IDs: []string{m.ID}, Edit: true, DryRun: true}))(t))
+		all = append(all, m, content, kittest.Must(n.API.Call(ctx, messageapi.GetTrace, messageapi.TraceInput{CID: m.CID}))(t), kittest.Must(n.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{m.ID}, Edit: true, DryRun: true})))(t))
 	}
 	wantMasked(t, "the admin API", string(kittest.Must(json.Marshal(all))(t)))
-	bundle := kittest.Must(n.API.Support(ctx))(t)
+	bundle := kittest.Must(n.API.Fetch(ctx, supportapi.Support, supportapi.BundleInput{}))(t)
 	for _, f := range kittest.Must(zip.NewReader(bytes.NewReader(bundle), int64(len(bundle))))(t).File {
 		wantMasked(t, f.Name, string(kittest.Must(io.ReadAll(kittest.Must(f.Open())(t)))(t)))
 	}
@@ -201,17 +215,17 @@ func TestSecretIsMaskedEverywhere(t *testing.T) {
 	leak := fmt.Sprintf(`{"leak":%q}`, oldValue)
 	wantMasked(t, "an error response", n.Do(http.MethodPost, "/run", leak, "Content-Type", "application/json").Body)
 	n.Do(http.MethodPost, "/run", `{"plain":true,`+leak[1:], "Content-Type", "application/json")
-	kittest.Must(n.API.Publish(ctx, "orders", api.Publish{Body: []byte(leak)}))(t)
-	run := kittest.Must(n.API.RunJob(ctx, "nightly", nil))(t)
+	kittest.Must(n.API.Call(ctx, topicapi.PublishOp, wire.WithNameAndBody("orders", topicapi.Publish{Body: []byte(leak)})))(t)
+	run := kittest.Must(n.API.Call(ctx, jobapi.RunJobOp, wire.WithNameAndBody("nightly", jobapi.RunJob{})))(t)
 	testkit.Eventually(t, "the job's result is masked", func() bool {
-		return bytes.Contains(kittest.Must(json.Marshal(kittest.Must(n.API.Run(ctx, run.ID))(t)))(t), []byte("•••"))
+		return bytes.Contains(kittest.Must(json.Marshal(kittest.Must(n.API.Call(ctx, jobapi.ShowRun, wire.ID{ID: run.ID}))(t)))(t), []byte("•••"))
 	})
 	wantRecordsMasked(t, n)
 
 	set(newValue)
 	kittest.WantInvoke(t, n.API, "shop.run", leak, "bad •••")
-	for rotation := (api.Rotation{}); !rotation.Finished; {
-		rotation = kittest.Must(n.API.RotateKeys(ctx, api.RotateKeys{Key: rotation.Key}))(t)
+	for rotation := (keyapi.Rotation{}); !rotation.Finished; {
+		rotation = kittest.Must(n.API.Call(ctx, keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{Key: rotation.Key})))(t)
 	}
 	testkit.Eventually(t, "traces are exported", func() bool { return strings.Contains(traces.String(), "shop.bad") })
 	if err := n.Stop(); err != nil {
@@ -220,11 +234,11 @@ func TestSecretIsMaskedEverywhere(t *testing.T) {
 	n = nodetest.Start(t, nodetest.Options{Dir: n.Dir, Log: log})
 	kittest.WantInvoke(t, n.API, "shop.run", `{}`, newValue)
 	wantRecordsMasked(t, n)
-	for _, m := range awaitMessages(t, n, api.MessageQuery{Unresolved: true}, 3) {
-		_, err := n.API.TryPackage(ctx, api.TrialRequest{Package: client.NewPackage("shop", map[string][]byte{"a.ts": []byte(secretUser("shop.run"))}), Message: m.ID})
+	for _, m := range awaitMessages(t, n, messageapi.MessageQuery{Unresolved: true}, 3) {
+		_, err := n.API.Call(ctx, trialapi.TryPackage, wire.WithBody(trialapi.TrialRequest{Package: api.NewPackage("shop", map[string][]byte{"a.ts": []byte(secretUser("shop.run"))}), Message: m.ID}))
 		kittest.WantProblem(t, err, http.StatusConflict, "contains a secret")
 		before := partner.String()
-		kittest.Must(n.API.Resend(ctx, api.Resend{IDs: []string{m.ID}}))(t)
+		kittest.Must(n.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{m.ID}})))(t)
 		wantWarning(t, []string{strings.TrimPrefix(partner.String(), before)}, "/"+newValue+" "+oldValue)
 	}
 	wantWarning(t, []string{log.String()}, "using •••")

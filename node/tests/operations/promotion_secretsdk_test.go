@@ -8,13 +8,15 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/sdk/sdktest"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 const typescriptSecretTest = `import { hmac } from "@signalbox/sdk";
@@ -59,19 +61,19 @@ func TestSecretInEverySDK(t *testing.T) {
 	compiled := kittest.Must(sdk.Func("go.run", goSecretUser))(t)
 	n := nodetest.Start(t, nodetest.Options{Compiled: []service.Module{service.Compiled("linked", compiled)}, Settings: map[string]string{"python": testkit.Python(t)}})
 	partner := addPartner(t, n)
-	python := client.NewPackage("py", map[string][]byte{"a.py": []byte(pythonSecretUser), "test_a.py": []byte(pythonSecretTest)})
-	typescript := client.NewPackage("ts", map[string][]byte{"a.ts": []byte(secretUser("ts.run")), "a.test.ts": []byte(typescriptSecretTest)})
+	python := api.NewPackage("py", map[string][]byte{"a.py": []byte(pythonSecretUser), "test_a.py": []byte(pythonSecretTest)})
+	typescript := api.NewPackage("ts", map[string][]byte{"a.ts": []byte(secretUser("ts.run")), "a.test.ts": []byte(typescriptSecretTest)})
 	for _, p := range []api.Package{python, typescript} {
-		if report := kittest.Must(n.API.Test(t.Context(), api.TestRequest{Package: p}))(t); !report.OK || report.Passed != 1 {
+		if report := kittest.Must(n.API.Call(t.Context(), serviceapi.TestPackage, wire.WithBody(serviceapi.TestRequest{Package: p})))(t); !report.OK || report.Passed != 1 {
 			t.Errorf("%s", kittest.Must(json.Marshal(report))(t))
 		}
 	}
-	kittest.Must(n.API.Deploy(t.Context(), api.DeployRequest{Packages: []api.Package{python}}))(t)
+	kittest.Must(n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{python}})))(t)
 	n.Apply(secretYAML("value: Jefe, packages: [py, linked], readable: true"))
 	kittest.WantInvoke(t, n.API, "py.run", `{}`, "Jefe"+signature)
 	kittest.WantInvoke(t, n.API, "go.run", `{}`, "Jefe"+signature)
 	wantWarning(t, []string{partner.String()}, "/py t=Jefe\n/go {\"t\":\"Jefe\"}")
-	if refs := kittest.Must(n.API.References(t.Context(), "secret", "k"))(t); len(refs) != 2 {
+	if refs := kittest.Must(n.API.List(t.Context(), definitionapi.ListReferences, definitionapi.Key{Kind: "secret", Name: "k"}))(t); len(refs) != 2 {
 		t.Errorf("references: %+v, want two", refs)
 	}
 

@@ -7,26 +7,26 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 func shopCode(version string) string {
 	return `import { service } from "@signalbox/sdk"; export const s = service({ name: "shop", handle: () => "` + version + `" });`
 }
 
-func shopProject(yaml string) api.MergeRequest {
+func shopProject(yaml string) promotionapi.MergeRequest {
 	in := request("- {kind: channel, name: shop, spec: {path: /shop, service: shop}}\n" + yaml)
-	in.Packages = []api.Package{client.NewPackage("shop", map[string][]byte{"main.ts": []byte(shopCode("promoted"))})}
+	in.Packages = []api.Package{api.NewPackage("shop", map[string][]byte{"main.ts": []byte(shopCode("promoted"))})}
 	return in
 }
 
-func discardDrift(t *testing.T, n *nodetest.Node, id string) (api.Merge, error) {
-	return client.Call(t.Context(), n.API, promotionapi.DiscardDrift, wire.Body[promotionapi.DiscardRequest]{Body: promotionapi.DiscardRequest{TargetID: id}})
+func discardDrift(t *testing.T, n *nodetest.Node, id string) (promotionapi.Merge, error) {
+	return n.API.Call(t.Context(), promotionapi.DiscardDrift, wire.WithBody(promotionapi.DiscardRequest{TargetID: id}))
 }
 
 func TestDiscardRestoresOneItem(t *testing.T) {
@@ -34,27 +34,27 @@ func TestDiscardRestoresOneItem(t *testing.T) {
 	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
 	const erp = "- {kind: outgoing, name: erp, spec: {enabled: false, url: \"http://127.0.0.1:%d\", description: %s, timeout: %s}}\n"
 	long := strings.Repeat("long", 70)
-	kittest.Must(n.API.Merge(ctx, shopProject(fmt.Sprintf(erp, 1, long, "7s")+"- {kind: cache, name: prices}\n- {kind: cache, name: stock}")))(t)
+	kittest.Must(n.API.Call(ctx, promotionapi.MergeOp, wire.WithBody(shopProject(fmt.Sprintf(erp, 1, long, "7s")+"- {kind: cache, name: prices}\n- {kind: cache, name: stock}"))))(t)
 	n.Apply(fmt.Sprintf(erp, 2, "first", "7s") + "- {kind: cache, name: prices, spec: {description: local}}\n- {kind: cache, name: own}")
 	n.Apply(fmt.Sprintf(erp, 2, "second", "9s"))
 	n.Deploy("shop", shopCode("first hotfix"))
 	n.Deploy("shop", shopCode("second hotfix"))
 	removal := request("{kind: cache, name: stock}")
 	removal.Source.ID, removal.Answers.Take = "other", []string{"all"}
-	kittest.Must(n.API.Merge(ctx, removal))(t)
+	kittest.Must(n.API.Call(ctx, promotionapi.MergeOp, wire.WithBody(removal)))(t)
 	removal.Documents, removal.Prune = nil, true
-	kittest.Must(n.API.Merge(ctx, removal))(t)
+	kittest.Must(n.API.Call(ctx, promotionapi.MergeOp, wire.WithBody(removal)))(t)
 
 	for _, name := range []string{"erp", "shop", "stock", "prices"} {
-		before := kittest.Must(n.API.Drift(ctx))(t).Items
-		at := slices.IndexFunc(before, func(item api.DriftItem) bool { return item.Name == name })
+		before := kittest.Must(n.API.Call(ctx, promotionapi.GetDrift, wire.None{}))(t).Items
+		at := slices.IndexFunc(before, func(item promotionapi.DriftItem) bool { return item.Name == name })
 		if at < 0 {
 			t.Fatalf("%s has no local change in %+v", name, before)
 		}
 		id := before[at].TargetID
 		got := kittest.Must(discardDrift(t, n, id))(t)
-		others := slices.DeleteFunc(before, func(item api.DriftItem) bool { return item.TargetID == id })
-		if after := kittest.Must(n.API.Drift(ctx))(t).Items; len(got.Changes) != 1 || got.Changes[0].Name != name || len(after) != len(others) {
+		others := slices.DeleteFunc(before, func(item promotionapi.DriftItem) bool { return item.TargetID == id })
+		if after := kittest.Must(n.API.Call(ctx, promotionapi.GetDrift, wire.None{}))(t).Items; len(got.Changes) != 1 || got.Changes[0].Name != name || len(after) != len(others) {
 			t.Fatalf("%s: got the changes %+v and the drift %+v, want one change and %+v", name, got.Changes, after, others)
 		}
 		if name == "erp" && len(got.Changes[0].Diff) != 2 {
@@ -72,21 +72,23 @@ func TestDiscardRestoresOneItem(t *testing.T) {
 	n.Apply("{kind: cache, name: prices, spec: {description: local}}")
 	conflict := request("{kind: cache, name: prices, spec: {description: new}}")
 	conflict.Answers.Keep = []string{"all"}
-	kittest.Must(n.API.Merge(ctx, conflict))(t)
-	_, err := discardDrift(t, n, kittest.Must(n.API.Drift(ctx))(t).Items[0].TargetID)
+	kittest.Must(n.API.Call(ctx, promotionapi.MergeOp, wire.WithBody(conflict)))(t)
+	_, err := discardDrift(t, n, kittest.Must(n.API.Call(ctx, promotionapi.GetDrift, wire.None{}))(t).Items[0].TargetID)
 	kittest.WantProblem(t, err, http.StatusGone, "promote it again")
 }
 
 func TestRevertedPromotions(t *testing.T) {
 	t.Parallel()
 	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
-	promote := func(yaml string) int64 { return kittest.Must(n.API.Merge(ctx, shopProject(yaml)))(t).Revision }
-	revert := func(revision int64) api.Merge {
-		return kittest.Must(n.API.Revert(ctx, api.RevertRequest{Revision: revision, Answers: api.MergeAnswers{Keep: []string{"all"}}}))(t)
+	promote := func(yaml string) int64 {
+		return kittest.Must(n.API.Call(ctx, promotionapi.MergeOp, wire.WithBody(shopProject(yaml))))(t).Revision
 	}
-	wantReverted := func(want ...int64) api.Drift {
+	revert := func(revision int64) promotionapi.Merge {
+		return kittest.Must(n.API.Call(ctx, promotionapi.Revert, wire.WithBody(promotionapi.RevertRequest{Revision: revision, Answers: promotionapi.MergeAnswers{Keep: []string{"all"}}})))(t)
+	}
+	wantReverted := func(want ...int64) promotionapi.Drift {
 		t.Helper()
-		got := kittest.Must(client.Call(ctx, n.API, promotionapi.Drift, wire.None{}))(t)
+		got := kittest.Must(n.API.Call(ctx, promotionapi.GetDrift, wire.None{}))(t)
 		if !slices.Equal(got.Reverted, want) {
 			t.Fatalf("got the reverted promotions %v, want %v", got.Reverted, want)
 		}
@@ -117,8 +119,8 @@ func TestRevertedPromotions(t *testing.T) {
 	wantReverted(first, third)
 	revert(undo)
 	wantReverted(first)
-	kittest.Must(n.API.Rollback(ctx, api.RollbackRequest{Revision: second}))(t)
+	kittest.Must(n.API.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: second})))(t)
 	wantReverted(first, third, fourth)
-	kittest.Must(n.API.Rollback(ctx, api.RollbackRequest{Revision: fourth}))(t)
+	kittest.Must(n.API.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: fourth})))(t)
 	wantReverted(first)
 }

@@ -17,6 +17,10 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/signinapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // connect returns a client of url whose TCP connections come from the address source.
@@ -44,7 +48,7 @@ func connect(t *testing.T, url, caFile, token, source string) *client.Client {
 func awaitFinding(t *testing.T, c *client.Client, text string) {
 	t.Helper()
 	nodetest.Eventually(t, func() error {
-		status, err := c.Status(t.Context())
+		status, err := c.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		got := ""
 		for _, f := range status.Health.Findings {
 			if f.Kind == "tunnel" {
@@ -60,7 +64,7 @@ func awaitFinding(t *testing.T, c *client.Client, text string) {
 
 func awaitReachable(t *testing.T, c *client.Client) {
 	t.Helper()
-	nodetest.Eventually(t, func() error { _, err := c.Me(t.Context()); return err })
+	nodetest.Eventually(t, func() error { _, err := c.Call(t.Context(), signinapi.GetMe, wire.None{}); return err })
 }
 
 func TestTunnel(t *testing.T) {
@@ -68,7 +72,7 @@ func TestTunnel(t *testing.T) {
 	n := nodetest.Start(t, nodetest.Options{})
 	ctx := t.Context()
 	jump := connect(t, relay.SSHURL(t), n.CA, n.Token, "")
-	if _, err := jump.Me(ctx); err == nil || !strings.Contains(err.Error(), "no node holds its port") || !strings.Contains(err.Error(), "ssh://") {
+	if _, err := jump.Call(ctx, signinapi.GetMe, wire.None{}); err == nil || !strings.Contains(err.Error(), "no node holds its port") || !strings.Contains(err.Error(), "ssh://") {
 		t.Errorf("without a tunnel, got %v, want the address and the reason", err)
 	}
 
@@ -96,7 +100,7 @@ func TestTunnel(t *testing.T) {
 	if ln, err := net.Listen("tcp", "127.0.0.2:0"); err == nil { // macOS has only one loopback address
 		_ = ln.Close()
 		throttled := func(c *client.Client) bool {
-			_, err := c.SignIn(ctx, client.SignIn{Bearer: "wrong"})
+			_, err := c.Call(ctx, signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Bearer: "wrong"}))
 			return err != nil && strings.Contains(err.Error(), "too many")
 		}
 		guesser := connect(t, relay.DirectURL(), n.CA, "", "127.0.0.2")
@@ -111,7 +115,7 @@ func TestTunnel(t *testing.T) {
 	relay.Start()
 	awaitReachable(t, jump)
 
-	tunnel, err := jump.Definition(ctx, "tunnel", "office")
+	tunnel, err := jump.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "tunnel", Name: "office"})
 	if err == nil {
 		_, err = jump.DeleteDefinition(ctx, tunnel, "")
 	}

@@ -15,10 +15,15 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -45,33 +50,33 @@ func TestEveryWayOfEndingAccess(t *testing.T) {
 		name, accounts, survivors string
 		end                       func(*leaver)
 	}{
-		{"sign out", "local sso", "created", func(l *leaver) { l.change("POST", "/sign-out", api.SignOutAccount{}) }},
+		{"sign out", "local sso", "created", func(l *leaver) { l.change("POST", "/sign-out", accessapi.SignOutAccount{}) }},
 		{"sign out with created tokens", "local sso", "", func(l *leaver) {
-			l.change("POST", "/sign-out", api.SignOutAccount{Created: true, Disable: true})
-			if l.signIn(l.nodes[2], api.SignIn{}).Account != "" {
+			l.change("POST", "/sign-out", accessapi.SignOutAccount{Created: true, Disable: true})
+			if l.signIn(l.nodes[2], signinapi.SignIn{}).Account != "" {
 				l.t.Error("the account is not disabled")
 			}
-			l.change("PUT", "", api.UpdateAccount{Role: odb.Admin})
+			l.change("PUT", "", accessapi.UpdateAccount{Role: odb.Admin})
 		}},
-		{"disable", "local sso", "created", func(l *leaver) { l.change("PUT", "", api.UpdateAccount{Role: odb.Admin, Disabled: true}) }},
+		{"disable", "local sso", "created", func(l *leaver) { l.change("PUT", "", accessapi.UpdateAccount{Role: odb.Admin, Disabled: true}) }},
 		{"disable and enable", "local sso", "login token created", func(l *leaver) {
-			l.change("PUT", "", api.UpdateAccount{Role: odb.Admin, Disabled: true})
-			l.change("PUT", "", api.UpdateAccount{Role: odb.Admin})
+			l.change("PUT", "", accessapi.UpdateAccount{Role: odb.Admin, Disabled: true})
+			l.change("PUT", "", accessapi.UpdateAccount{Role: odb.Admin})
 		}},
 		{"delete", "local sso", "created", func(l *leaver) {
 			l.change("DELETE", "", nil)
-			l.administer("POST", "/accounts", api.CreateAccount{Name: l.name, Role: odb.Admin, Password: password})
+			l.administer("POST", "/accounts", accessapi.CreateAccount{Name: l.name, Role: odb.Admin, Password: password})
 		}},
 		{"demote", "local", "session token-session outage login app renewal token created", func(l *leaver) {
-			l.change("PUT", "", api.UpdateAccount{Role: odb.Developer})
-			l.change("PUT", "", api.UpdateAccount{Role: odb.Admin})
+			l.change("PUT", "", accessapi.UpdateAccount{Role: odb.Developer})
+			l.change("PUT", "", accessapi.UpdateAccount{Role: odb.Admin})
 		}},
 		{"new password", "local", "login app token created join witness", func(l *leaver) {
-			l.change("PUT", "", api.UpdateAccount{Role: odb.Admin, Password: new(password)})
+			l.change("PUT", "", accessapi.UpdateAccount{Role: odb.Admin, Password: new(password)})
 		}},
 		{"require a second factor", "local", "token created join witness", func(l *leaver) {
-			l.change("POST", "/second-factor", api.RequireSecondFactor{Required: true})
-			l.change("POST", "/second-factor", api.RequireSecondFactor{})
+			l.change("POST", "/second-factor", accessapi.RequireSecondFactor{Required: true})
+			l.change("POST", "/second-factor", accessapi.RequireSecondFactor{})
 		}},
 		{"revoke by ID", "local sso", "", (*leaver).revokeEach},
 		{"reuse a secret", "local sso", "session token-session outage login token created join witness", (*leaver).reuseSecret},
@@ -89,13 +94,13 @@ func TestEveryWayOfEndingAccess(t *testing.T) {
 	for i, way := range ways {
 		if strings.Contains(way.accounts, "local") {
 			users[i] = leaver{caller: newCaller(t, nodes[0], 1), nodes: nodes, name: fmt.Sprint("user", i)}
-			users[i].administer("POST", "/accounts", api.CreateAccount{Name: users[i].name, Role: odb.Admin, Password: password})
+			users[i].administer("POST", "/accounts", accessapi.CreateAccount{Name: users[i].name, Role: odb.Admin, Password: password})
 		}
 	}
 	loseQuorum(t, nodes)
 	for i, l := range users {
 		if l.name != "" {
-			users[i].outage = l.signIn(nodes[0], api.SignIn{Token: true})
+			users[i].outage = l.signIn(nodes[0], signinapi.SignIn{Token: true})
 		}
 	}
 	for i := 1; i < len(nodes); i++ {
@@ -136,7 +141,7 @@ func (l *leaver) expect(when, survivors string, nodes []*nodetest.Node) {
 
 // administer uses the node that holds none of the sessions.
 func (l *leaver) administer(method, path string, in any) {
-	l.do(l.nodes[1], signedIn{Me: api.Me{Bearer: l.nodes[1].Token}}, method, path, in, nil)
+	l.do(l.nodes[1], signedIn{Me: signinapi.Me{Bearer: l.nodes[1].Token}}, method, path, in, nil)
 }
 
 func (l *leaver) change(method, path string, in any) {
@@ -151,33 +156,33 @@ func (l *leaver) define(issuer, more string) {
 }
 
 // signIn returns the zero value if the sign-in is denied.
-func (l *leaver) signIn(n *nodetest.Node, in api.SignIn) (out signedIn) {
+func (l *leaver) signIn(n *nodetest.Node, in signinapi.SignIn) (out signedIn) {
 	if l.provider == "" {
 		in.Account, in.Password = l.name, password
 		l.try(n, signedIn{}, "POST", "/session", in, &out)
 		return out
 	}
-	var flow api.OIDCFlow
-	l.do(n, signedIn{}, "POST", "/session/oidc/start", api.StartOIDC{Identity: l.provider, RedirectURI: "http://127.0.0.1:28183/oidc/callback", Renewable: true}, &flow)
+	var flow base.OIDCFlow
+	l.do(n, signedIn{}, "POST", "/session/oidc/start", base.StartOIDC{Identity: l.provider, RedirectURI: "http://127.0.0.1:28183/oidc/callback", Renewable: true}, &flow)
 	address, err := url.Parse(flow.URL)
 	kittest.Check(l.t, err)
 	response := "state=" + flow.State + "&code=" + address.Query().Get("nonce")
-	l.try(n, signedIn{}, "POST", "/session/oidc/finish", api.FinishOIDC{Flow: flow.Flow, Response: response, Token: in.Token, Renewal: in.Renewal}, &out)
+	l.try(n, signedIn{}, "POST", "/session/oidc/finish", signinapi.FinishOIDC{Flow: flow.Flow, Response: response, Token: in.Token, Renewal: in.Renewal}, &out)
 	return out
 }
 
 func (l *leaver) obtainCredentials() {
 	home := l.nodes[0]
 	l.secrets = []string{rand.Text() + rand.Text()}
-	session, cli, app := l.signIn(home, api.SignIn{}), l.signIn(home, api.SignIn{Token: true}), l.signIn(home, api.SignIn{Token: true, Renewal: l.secrets[0]})
+	session, cli, app := l.signIn(home, signinapi.SignIn{}), l.signIn(home, signinapi.SignIn{Token: true}), l.signIn(home, signinapi.SignIn{Token: true, Renewal: l.secrets[0]})
 	var tokenSession signedIn
-	l.do(home, signedIn{}, "POST", "/session", api.SignIn{Bearer: cli.Bearer}, &tokenSession)
+	l.do(home, signedIn{}, "POST", "/session", signinapi.SignIn{Bearer: cli.Bearer}, &tokenSession)
 	accepts := func(n *nodetest.Node, as signedIn) bool { return l.try(n, as, "GET", "/me", nil, nil) }
 	createToken := func(account string) func(*nodetest.Node) bool {
-		var token api.NewToken
-		l.do(home, cli, "POST", "/access-tokens", api.CreateToken{Account: account, NoExpiry: true}, &token)
+		var token accessapi.NewToken
+		l.do(home, cli, "POST", "/access-tokens", accessapi.CreateToken{Account: account, NoExpiry: true}, &token)
 		l.ids = append(l.ids, token.ID)
-		return func(n *nodetest.Node) bool { return accepts(n, signedIn{Me: api.Me{Bearer: token.Secret}}) }
+		return func(n *nodetest.Node) bool { return accepts(n, signedIn{Me: signinapi.Me{Bearer: token.Secret}}) }
 	}
 	l.ids = []string{cli.Token, app.Token}
 	l.works = map[string]func(*nodetest.Node) bool{
@@ -186,7 +191,7 @@ func (l *leaver) obtainCredentials() {
 		"login":         func(n *nodetest.Node) bool { return accepts(n, cli) },
 		"app":           func(n *nodetest.Node) bool { return accepts(n, app) },
 		"renewal": func(n *nodetest.Node) bool {
-			in := api.RenewSignIn{Account: l.name, Renewal: l.secrets[len(l.secrets)-1], Next: rand.Text() + rand.Text(), Grant: app.Grant}
+			in := signinapi.RenewSignIn{Account: l.name, Renewal: l.secrets[len(l.secrets)-1], Next: rand.Text() + rand.Text(), Grant: app.Grant}
 			renewed := l.try(n, signedIn{}, "POST", "/session/renew", in, &app)
 			if renewed {
 				l.secrets = append(l.secrets, in.Next)
@@ -210,8 +215,8 @@ func (l *leaver) obtainCredentials() {
 // createJoinToken returns a check that adds no member: a node waits for approval, and a witness that would be
 // admitted sends a wrong secret.
 func (l *leaver) createJoinToken(as signedIn, witness bool) func(*nodetest.Node) bool {
-	var created api.NewJoinToken
-	l.do(l.nodes[0], as, "POST", "/join-tokens", api.CreateJoinToken{Uses: 10, Approve: !witness, Witness: witness}, &created)
+	var created joinapi.NewJoinToken
+	l.do(l.nodes[0], as, "POST", "/join-tokens", joinapi.CreateJoinToken{Uses: 10, Approve: !witness, Witness: witness}, &created)
 	l.ids = append(l.ids, created.ID)
 	token, err := cluster.ParseJoinToken(created.Token)
 	kittest.Check(l.t, err)
@@ -219,11 +224,11 @@ func (l *leaver) createJoinToken(as signedIn, witness bool) func(*nodetest.Node)
 	return func(n *nodetest.Node) bool {
 		if !witness {
 			nonce := []byte(rand.Text() + rand.Text())[:32]
-			return l.try(n, signedIn{}, "POST", "/join", api.JoinAsk{Token: token.ID, Secret: token.Secret, Name: "new", Request: request, Nonce: nonce}, nil)
+			return l.try(n, signedIn{}, "POST", "/join", joinapi.JoinAsk{Token: token.ID, Secret: token.Secret, Name: "new", Request: request, Nonce: nonce}, nil)
 		}
-		ask := api.WitnessAsk{Token: token.ID, Secret: "wrong", Name: "new", Address: testkit.Address(l.t), Request: request}
+		ask := joinapi.WitnessAsk{Token: token.ID, Secret: "wrong", Name: "new", Address: testkit.Address(l.t), Request: request}
 		l.try(n, signedIn{}, "POST", "/join/witness", ask, nil)
-		listed, err := n.API.JoinTokens(l.t.Context())
+		listed, err := n.API.List(l.t.Context(), joinapi.ListJoinTokens, wire.None{})
 		kittest.Check(l.t, err)
 		ask.Secret = token.Secret
 		return slices.ContainsFunc(listed, func(t odb.JoinToken) bool { return t.ID == token.ID }) || l.try(n, signedIn{}, "POST", "/join/witness", ask, nil)
@@ -231,19 +236,19 @@ func (l *leaver) createJoinToken(as signedIn, witness bool) func(*nodetest.Node)
 }
 
 func (l *leaver) revokeEach() {
-	var listed []api.Token
+	var listed []accessapi.Token
 	testkit.Succeeds(l.t, func() error { // until the outage token is confirmed
-		access, err := l.nodes[1].API.AccountAccess(l.t.Context(), l.name)
+		access, err := l.nodes[1].API.Call(l.t.Context(), accessapi.ShowAccountAccess, wire.Name{Name: l.name})
 		listed = slices.Concat(access.Held, access.Created)
 		for _, id := range l.ids {
-			if !slices.ContainsFunc(listed, func(t api.Token) bool { return t.ID == id && t.CreatedBy == l.name }) {
+			if !slices.ContainsFunc(listed, func(t accessapi.Token) bool { return t.ID == id && t.CreatedBy == l.name }) {
 				return fmt.Errorf("%s is not in %+v (%w)", id, listed, err)
 			}
 		}
 		return nil
 	})
 	for _, t := range listed {
-		if t.Kind == api.TokenJoin {
+		if t.Kind == accessapi.TokenJoin {
 			l.administer("DELETE", "/join-tokens/"+t.ID, nil)
 		} else {
 			l.administer("DELETE", "/access-tokens/"+t.ID, nil)
@@ -253,15 +258,15 @@ func (l *leaver) revokeEach() {
 
 func (l *leaver) reuseSecret() {
 	l.works["renewal"](l.nodes[2]) // so that the reused secret is not the latest spent one
-	if l.try(l.nodes[1], signedIn{}, "POST", "/session/renew", api.RenewSignIn{Account: l.name, Renewal: l.secrets[0], Next: rand.Text() + rand.Text()}, nil) {
+	if l.try(l.nodes[1], signedIn{}, "POST", "/session/renew", signinapi.RenewSignIn{Account: l.name, Renewal: l.secrets[0], Next: rand.Text() + rand.Text()}, nil) {
 		l.t.Error("a spent secret was accepted")
 	}
 	home := l.nodes[0].T // waiting at the end lets the other cases run meanwhile
 	home.Cleanup(func() {
 		testkit.Eventually(home, "an alert fires for "+l.name, func() bool {
-			alerts, err := l.nodes[2].API.Alerts(context.Background())
-			return err == nil && slices.ContainsFunc(alerts.Items, func(a client.Alert) bool {
-				return a.Condition == api.ConditionSignInReused && a.Object == "account/"+l.name
+			alerts, err := l.nodes[2].API.Call(context.Background(), alertapi.ListAlerts, wire.None{})
+			return err == nil && slices.ContainsFunc(alerts.Items, func(a alertapi.Alert) bool {
+				return a.Condition == healthapi.ConditionSignInReused && a.Object == "account/"+l.name
 			})
 		})
 	})
@@ -277,12 +282,12 @@ func TestApprovalEndsWithItsAdministrator(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n, ctx := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"network": "bench", "odb": "replicated"}}), t.Context()
-	kittest.Must(n.API.CreateAccount(ctx, api.CreateAccount{Name: "ann", Role: odb.Admin}))(t)
-	ann := as(n, kittest.Must(n.API.CreateToken(ctx, api.CreateToken{Account: "ann", NoExpiry: true}))(t).Secret)
-	token := kittest.Must(cluster.ParseJoinToken(n.JoinToken(api.CreateJoinToken{Approve: true}).Token))(t)
-	ask := api.JoinAsk{Token: token.ID, Secret: token.Secret, Name: "new", Request: signingRequest(t), Nonce: make([]byte, 32)}
+	kittest.Must(n.API.Call(ctx, accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "ann", Role: odb.Admin})))(t)
+	ann := as(n, kittest.Must(n.API.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "ann", NoExpiry: true})))(t).Secret)
+	token := kittest.Must(cluster.ParseJoinToken(n.JoinToken(joinapi.CreateJoinToken{Approve: true}).Token))(t)
+	ask := joinapi.JoinAsk{Token: token.ID, Secret: token.Secret, Name: "new", Request: signingRequest(t), Nonce: make([]byte, 32)}
 	kittest.Must(n.API.Join(ctx, ask))(t)
-	kittest.Check(t, ann.DecideJoin(ctx, kittest.Must(ann.JoinRequests(ctx))(t)[0].ID, api.DecideJoin{Approve: true}))
-	kittest.Check(t, n.API.DeleteAccount(ctx, "ann"))
+	kittest.Check(t, ann.Do(ctx, joinapi.DecideJoinOp, joinapi.DecideJoinInput{ID: kittest.Must(ann.List(ctx, joinapi.ListJoinRequests, wire.None{}))(t)[0].ID, Body: joinapi.DecideJoin{Approve: true}}))
+	kittest.Check(t, n.API.Do(ctx, accessapi.DeleteAccount, wire.Name{Name: "ann"}))
 	wantDetail(t, failure(n.API.Join(ctx, ask)), http.StatusForbidden, "no longer an administrator")
 }

@@ -10,9 +10,11 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -41,8 +43,8 @@ func TestLDAP(t *testing.T) {
 ---
 {kind: identity, name: corp, spec: {type: ldap, connection: dir, group_base: "ou=groups,dc=example,dc=com",
   roles: {esb-admins: admin, "CN=Staff, OU=groups,DC=example,DC=com": support}}}`, directory.Port, directory.User, directory.Password, directory.CA, directory.Database))
-	signIn := func(name, password string) (client.Me, error) {
-		return as(n, "").SignIn(ctx, client.SignIn{Identity: "corp", Account: name, Password: password, Token: true, Renewal: secret(0)})
+	signIn := func(name, password string) (signinapi.Me, error) {
+		return as(n, "").Call(ctx, signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Identity: "corp", Account: name, Password: password, Token: true, Renewal: secret(0)}))
 	}
 
 	ann, carl := kittest.Must(signIn("ANN", password))(t), kittest.Must(signIn(`EXAMPLE\carl`, password))(t)
@@ -50,7 +52,7 @@ func TestLDAP(t *testing.T) {
 		t.Fatalf("signed in as %s (%s) and %s (%s), want corp:ann (admin) and corp:carl (support)", ann.Account, ann.Role, carl.Account, carl.Role)
 	}
 	code, token, messages := login(t, n, password+"\n", nil, "ann", "--identity", "corp")
-	if me, err := as(n, token).Me(ctx); code != 0 || err != nil || me.Account != "corp:ann" {
+	if me, err := as(n, token).Call(ctx, signinapi.GetMe, wire.None{}); code != 0 || err != nil || me.Account != "corp:ann" {
 		t.Errorf("signalbox login: exit code %d, %+v, %v:\n%s", code, me, err, messages)
 	}
 	for user, want := range map[string]string{"ann": "corp:ann would get the role admin", "bob": "check group_base", "dora": "the account is disabled", "twin": "matches 2 entries"} {
@@ -73,15 +75,15 @@ func TestLDAP(t *testing.T) {
 			wantDetail(t, failure(signIn(tc[0], tc[1])), http.StatusUnauthorized, tc[2])
 		})
 	}
-	if entries := kittest.Must(n.API.Audit(ctx, client.AuditQuery{Action: "signIn", Outcome: string(odb.AuditRefused)}))(t).Items; len(entries) != len(rejected) {
+	if entries := kittest.Must(n.API.Call(ctx, auditapi.ListAudit, auditapi.ListAuditInput{Action: "signIn", Outcome: string(odb.AuditRefused)}))(t).Items; len(entries) != len(rejected) {
 		t.Errorf("the audit log has %d rejections, want %d: %+v", len(entries), len(rejected), entries)
 	}
 
 	directory.Stop()
 	wantDetail(t, failure(signIn("ann", password)), http.StatusServiceUnavailable, "Local accounts still work")
 	wantDetail(t, failure(renew(t, n, ann, 0)), http.StatusServiceUnavailable, "corp is unavailable")
-	kittest.Must(as(n, ann.Bearer).Me(ctx))(t)
-	if report := kittest.Must(n.API.TestSignIn(ctx, "corp", client.TestSignIn{Account: "ann", Password: password}))(t); !strings.Contains(report.Error, "refused") {
+	kittest.Must(as(n, ann.Bearer).Call(ctx, signinapi.GetMe, wire.None{}))(t)
+	if report := kittest.Must(n.API.TestSignIn(ctx, "corp", signinapi.TestSignIn{Account: "ann", Password: password}))(t); !strings.Contains(report.Error, "refused") {
 		t.Errorf("the test reports %+v, want a refused connection", report)
 	}
 	wantLocalSignIn(t, n)
@@ -99,5 +101,5 @@ func TestLDAP(t *testing.T) {
 		t.Errorf("after leaving the group, the role is %s, want support", me.Role)
 	}
 	wantDetail(t, failure(renew(t, n, carl, 0)), http.StatusUnauthorized, "no longer in the directory")
-	wantDetail(t, failure(as(n, carl.Bearer).Me(ctx)), http.StatusUnauthorized, "not valid")
+	wantDetail(t, failure(as(n, carl.Bearer).Call(ctx, signinapi.GetMe, wire.None{})), http.StatusUnauthorized, "not valid")
 }

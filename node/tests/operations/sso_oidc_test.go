@@ -16,10 +16,18 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/cli"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -29,7 +37,7 @@ func failure[T any](_ T, err error) error { return err }
 
 func wantDetail(t *testing.T, err error, status int, detail string) {
 	t.Helper()
-	if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != status || !strings.Contains(p.Detail, detail) {
+	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != status || !strings.Contains(p.Detail, detail) {
 		t.Errorf("got %v, want %d with %q", err, status, detail)
 	}
 }
@@ -40,15 +48,15 @@ func as(n *nodetest.Node, token string) *client.Client {
 
 func secret(n int) string { return fmt.Sprintf("%040d", n) }
 
-func renew(t *testing.T, n *nodetest.Node, me client.Me, from int) (client.Me, error) {
+func renew(t *testing.T, n *nodetest.Node, me signinapi.Me, from int) (signinapi.Me, error) {
 	t.Helper()
-	return as(n, "").RenewSignIn(t.Context(), client.RenewSignIn{Account: me.Account, Renewal: secret(from), Next: secret(from + 1), Grant: me.Grant})
+	return as(n, "").Call(t.Context(), signinapi.RenewSignInOp, wire.WithBody(signinapi.RenewSignIn{Account: me.Account, Renewal: secret(from), Next: secret(from + 1), Grant: me.Grant}))
 }
 
 func wantLocalSignIn(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	kittest.Must(n.API.CreateAccount(t.Context(), client.CreateAccount{Name: "rescue", Role: odb.Admin, Password: password}))(t)
-	kittest.Must(as(n, "").SignIn(t.Context(), client.SignIn{Account: "rescue", Password: password, Token: true}))(t)
+	kittest.Must(n.API.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "rescue", Role: odb.Admin, Password: password})))(t)
+	kittest.Must(as(n, "").Call(t.Context(), signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Account: "rescue", Password: password, Token: true})))(t)
 }
 
 func company(p *testservers.OIDCProvider) string {
@@ -57,10 +65,10 @@ func company(p *testservers.OIDCProvider) string {
 }
 
 // authorize starts a flow on a node and lets the browser sign in.
-func authorize(t *testing.T, n *nodetest.Node, browser *testservers.Browser) client.FinishOIDC {
+func authorize(t *testing.T, n *nodetest.Node, browser *testservers.Browser) signinapi.FinishOIDC {
 	t.Helper()
-	flow := kittest.Must(as(n, "").StartOIDC(t.Context(), client.StartOIDC{Identity: "company", RedirectURI: "http://127.0.0.1:28183/oidc/callback", Renewable: true}))(t)
-	return client.FinishOIDC{Flow: flow.Flow, Response: browser.SignIn(flow.URL, "").RawQuery, Token: true, Renewal: secret(0)}
+	flow := kittest.Must(as(n, "").StartOIDC(t.Context(), base.StartOIDC{Identity: "company", RedirectURI: "http://127.0.0.1:28183/oidc/callback", Renewable: true}))(t)
+	return signinapi.FinishOIDC{Flow: flow.Flow, Response: browser.SignIn(flow.URL, "").RawQuery, Token: true, Renewal: secret(0)}
 }
 
 // restored returns a new cluster from a backup of n.
@@ -82,47 +90,47 @@ func TestOIDCAcrossNodesAndClusters(t *testing.T) {
 	provider, ctx := testservers.OIDC(t), t.Context()
 	first := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"network": "bench", "odb": "replicated"}})
 	first.Apply(company(provider))
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	other := nodetest.Start(t, nodetest.Options{})
 	other.Apply(company(provider))
 	ann := provider.Browser("ann")
 
 	finish := authorize(t, first, ann)
-	wantDetail(t, failure(as(other, "").FinishOIDC(ctx, finish)), http.StatusUnauthorized, "not started on this cluster")
-	me := kittest.Must(as(second, "").FinishOIDC(ctx, finish))(t)
+	wantDetail(t, failure(as(other, "").Call(ctx, signinapi.FinishOIDCOp, wire.WithBody(finish))), http.StatusUnauthorized, "not started on this cluster")
+	me := kittest.Must(as(second, "").Call(ctx, signinapi.FinishOIDCOp, wire.WithBody(finish)))(t)
 	if me.Account != "company:ann" || me.Role != odb.Admin {
 		t.Fatalf("signed in as %s with the role %s, want company:ann and admin", me.Account, me.Role)
 	}
-	wantDetail(t, failure(as(first, "").FinishOIDC(ctx, finish)), http.StatusUnauthorized, "already used")
-	kittest.Must(as(first, me.Bearer).CreateDefinition(ctx, "cache", client.CreateDefinition{Name: "c", Spec: []byte("{}")}))(t)
+	wantDetail(t, failure(as(first, "").Call(ctx, signinapi.FinishOIDCOp, wire.WithBody(finish))), http.StatusUnauthorized, "already used")
+	kittest.Must(as(first, me.Bearer).Call(ctx, definitionapi.CreateDefinitionOp, definitionapi.CreateDefinitionInput{Kind: "cache", Body: definitionapi.CreateDefinition{Name: "c", Spec: []byte("{}")}}))(t)
 	testkit.Eventually(t, "the audit log names the person", func() bool {
-		return len(kittest.Must(first.API.Audit(ctx, client.AuditQuery{Actor: "company:ann", Action: "createDefinition"}))(t).Items) == 1
+		return len(kittest.Must(first.API.Call(ctx, auditapi.ListAudit, auditapi.ListAuditInput{Actor: "company:ann", Action: "createDefinition"}))(t).Items) == 1
 	})
 
 	elsewhere := authorize(t, other, ann)
-	there := kittest.Must(as(other, "").FinishOIDC(ctx, elsewhere))(t)
+	there := kittest.Must(as(other, "").Call(ctx, signinapi.FinishOIDCOp, wire.WithBody(elsewhere)))(t)
 	if ann.Passwords != 1 {
 		t.Errorf("the user entered the password %d times for two clusters, want once", ann.Passwords)
 	}
-	wantDetail(t, failure(as(first, there.Bearer).Me(ctx)), http.StatusUnauthorized, "not valid")
-	wantDetail(t, failure(as(first, "").FinishOIDC(ctx, authorize(t, first, provider.Browser("bob")))), http.StatusUnauthorized, "company:bob is in no group")
+	wantDetail(t, failure(as(first, there.Bearer).Call(ctx, signinapi.GetMe, wire.None{})), http.StatusUnauthorized, "not valid")
+	wantDetail(t, failure(as(first, "").Call(ctx, signinapi.FinishOIDCOp, wire.WithBody(authorize(t, first, provider.Browser("bob"))))), http.StatusUnauthorized, "company:bob is in no group")
 
 	// The provider rotates refresh tokens, so each renewal depends on the one before.
 	me = kittest.Must(renew(t, first, me, 0))(t)
 	me = kittest.Must(renew(t, second, me, 1))(t)
 	copied := restored(t, other)
-	kittest.Must(as(copied, kittest.Must(renew(t, copied, there, 0))(t).Bearer).Me(ctx))(t)
+	kittest.Must(as(copied, kittest.Must(renew(t, copied, there, 0))(t).Bearer).Call(ctx, signinapi.GetMe, wire.None{}))(t)
 
 	provider.SetGroups("ann", "staff")
 	wantDetail(t, failure(renew(t, first, me, 2)), http.StatusUnauthorized, "is in no group")
-	wantDetail(t, failure(as(second, me.Bearer).Me(ctx)), http.StatusUnauthorized, "not valid")
+	wantDetail(t, failure(as(second, me.Bearer).Call(ctx, signinapi.GetMe, wire.None{})), http.StatusUnauthorized, "not valid")
 
 	reused := authorize(t, other, ann)
 	reused.Response = regexp.MustCompile(`code=[^&]+`).FindString(elsewhere.Response) + "&" + regexp.MustCompile(`state=[^&]+`).FindString(reused.Response)
-	wantDetail(t, failure(as(other, "").FinishOIDC(ctx, reused)), http.StatusUnauthorized, "invalid_grant")
+	wantDetail(t, failure(as(other, "").Call(ctx, signinapi.FinishOIDCOp, wire.WithBody(reused))), http.StatusUnauthorized, "invalid_grant")
 
 	provider.Stop()
-	wantDetail(t, failure(as(first, "").StartOIDC(ctx, client.StartOIDC{Identity: "company", Device: true})), http.StatusServiceUnavailable, "Local accounts still work")
+	wantDetail(t, failure(as(first, "").StartOIDC(ctx, base.StartOIDC{Identity: "company", Device: true})), http.StatusServiceUnavailable, "Local accounts still work")
 	wantLocalSignIn(t, first)
 }
 
@@ -172,7 +180,7 @@ func TestLoginCommandWithOIDC(t *testing.T) {
 	}
 	for _, flag := range []string{"--device=false", "--device"} {
 		code, token, messages := login(t, n, "", browse("ann"), "--identity", "company", flag)
-		if me, err := as(n, token).Me(t.Context()); code != 0 || err != nil || me.Account != "company:ann" || !strings.Contains(page, "You are signed in") {
+		if me, err := as(n, token).Call(t.Context(), signinapi.GetMe, wire.None{}); code != 0 || err != nil || me.Account != "company:ann" || !strings.Contains(page, "You are signed in") {
 			t.Errorf("%s: exit code %d, %+v, %v, page %q:\n%s", flag, code, me, err, page, messages)
 		}
 	}

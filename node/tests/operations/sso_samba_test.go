@@ -15,9 +15,10 @@ import (
 	"signalbox.internal/build/ownnet"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -69,11 +70,11 @@ func TestActiveDirectoryRecipe(t *testing.T) {
   password: %s, tls: {mode: required, ca: %q}, ldap: {base_dn: %q}}}
 ---
 %s`, dc.TLSPort, first, dc.CA, dc.Database, strings.ReplaceAll(recipe, "DC=com", "DC=test")))
-	signIn := func(name, renewal string) client.Me {
-		return kittest.Must(as(n, "").SignIn(ctx, client.SignIn{Identity: "corp", Account: name, Password: first, Token: true, Renewal: renewal}))(t)
+	signIn := func(name, renewal string) signinapi.Me {
+		return kittest.Must(as(n, "").Call(ctx, signinapi.SignInOp, wire.WithBody(signinapi.SignIn{Identity: "corp", Account: name, Password: first, Token: true, Renewal: renewal})))(t)
 	}
-	test := func(name, password string) client.SignInReport {
-		return kittest.Must(n.API.TestSignIn(ctx, "corp", client.TestSignIn{Account: name, Password: password}))(t)
+	test := func(name, password string) signinapi.SignInReport {
+		return kittest.Must(n.API.TestSignIn(ctx, "corp", signinapi.TestSignIn{Account: name, Password: password}))(t)
 	}
 	for name, want := range map[string]odb.Role{"ann": odb.Admin, "ann@example.test": odb.Admin, `EXAMPLE\ann`: odb.Admin, "reader": odb.Viewer} {
 		if me := signIn(name, ""); me.Role != want {
@@ -94,7 +95,7 @@ func TestActiveDirectoryRecipe(t *testing.T) {
 		me := kittest.Must(renew(t, n, signIn(name, secret(0)), 0))(t)
 		set(dn(name), tc[0], tc[1])
 		wantDetail(t, failure(renew(t, n, me, 1)), http.StatusUnauthorized, tc[2])
-		wantDetail(t, failure(as(n, me.Bearer).Me(ctx)), http.StatusUnauthorized, "not valid")
+		wantDetail(t, failure(as(n, me.Bearer).Call(ctx, signinapi.GetMe, wire.None{})), http.StatusUnauthorized, "not valid")
 	}
 
 	me := signIn("locked", secret(0))

@@ -22,6 +22,10 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/signinapi"
 )
 
 // startSite returns three nodes that replicate the ODB and keep their addresses across restarts.
@@ -32,7 +36,7 @@ func startSite(t *testing.T) []*nodetest.Node {
 	}})}
 	for _, name := range []string{"second", "third"} {
 		addresses := map[string]string{"control": testkit.Address(t), "gossip": testkit.Address(t)}
-		nodes = append(nodes, nodetest.Join(t, name, nodes[0].JoinToken(api.CreateJoinToken{}).Token, addresses))
+		nodes = append(nodes, nodetest.Join(t, name, nodes[0].JoinToken(joinapi.CreateJoinToken{}).Token, addresses))
 	}
 	awaitQuorum(t, nodes)
 	return nodes
@@ -42,7 +46,7 @@ func awaitQuorum(t *testing.T, nodes []*nodetest.Node) {
 	t.Helper()
 	for _, n := range nodes {
 		testkit.Eventually(t, "all replicas vote", func() bool {
-			g, err := n.API.ODBGroup(t.Context())
+			g, err := n.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 			return err == nil && g.Spare == 1 && !n.Health().ODBAway && n.Health().Up == len(nodes)
 		})
 	}
@@ -77,7 +81,7 @@ func newCaller(t *testing.T, n *nodetest.Node, host byte) caller {
 
 // signedIn is a bearer token or a cookie.
 type signedIn struct {
-	api.Me
+	signinapi.Me
 	cookie *http.Cookie
 }
 

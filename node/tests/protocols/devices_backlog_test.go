@@ -10,12 +10,18 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/pauseapi"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -37,7 +43,7 @@ func startBacklog(t *testing.T) (*nodetest.Node, *bufferedSite) {
 func (s *bufferedSite) awaitBacklog(node, reason string) {
 	s.t.Helper()
 	testkit.Succeeds(s.t, func() error {
-		all, err := s.admin.API.Consumers(s.t.Context())
+		all, err := s.admin.API.Call(s.t.Context(), channelapi.ListConsumers, wire.None{})
 		for _, c := range all.Channels {
 			for _, n := range c.Nodes {
 				if c.Channel == "poll" && n.Node == node && n.Backlog.Messages >= 5 && strings.Contains(n.Reason, reason) {
@@ -71,10 +77,10 @@ func TestBacklogWaitsForADrainAndAPause(t *testing.T) {
 	n, s := startBacklog(t)
 	settings, _, err := config.Load(n.Dir, nil, nil)
 	s.must(nil, err)
-	s.must(n.API.SetRotation(ctx, settings.Name, odb.Draining))
+	s.must(n.API.Call(ctx, nodeapi.SetRotationOp, wire.WithNameAndBody(settings.Name, nodeapi.SetRotation{Rotation: odb.Draining})))
 	s.awaitBacklog(settings.Name, "not accepting work")
-	s.awaitFinding(api.ConditionReadingsDegraded, "until it is online")
-	s.must(n.API.SetRotation(ctx, settings.Name, odb.Online))
+	s.awaitFinding(healthapi.ConditionReadingsDegraded, "until it is online")
+	s.must(n.API.Call(ctx, nodeapi.SetRotationOp, wire.WithNameAndBody(settings.Name, nodeapi.SetRotation{Rotation: odb.Online})))
 	s.awaitPolls(3)
 
 	s.must(nil, n.Stop())
@@ -88,7 +94,7 @@ func TestBacklogWaitsForADrainAndAPause(t *testing.T) {
 	if got := s.delivered(); len(got) > 0 {
 		t.Fatalf("a paused cluster has delivered %v", got)
 	}
-	s.must(s.admin.API.ResumeCluster(ctx, client.ResumeCluster{All: true}))
+	s.must(s.admin.API.Call(ctx, pauseapi.ResumeClusterOp, wire.WithBody(pauseapi.ResumeCluster{All: true})))
 	s.awaitAll(2)
 }
 
@@ -96,7 +102,7 @@ func TestRecreatedChannelStartsWithoutTheBacklog(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	n, s := startBacklog(t)
-	d, err := n.API.Definition(t.Context(), "channel", "poll")
+	d, err := n.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "poll"})
 	s.must(nil, err)
 	deleted, err := n.API.DeleteDefinition(t.Context(), d, "")
 	if err != nil || !strings.Contains(fmt.Sprint(deleted.Warnings), "waiting messages in its buffer") {
@@ -109,7 +115,7 @@ func TestRecreatedChannelStartsWithoutTheBacklog(t *testing.T) {
 	if first := s.delivered()[0].Values.N; first <= 6 {
 		t.Errorf("got reading %d of the deleted channel", first)
 	}
-	s.awaitFinding(api.ConditionReadingsLost, "the channel was deleted")
+	s.awaitFinding(healthapi.ConditionReadingsLost, "the channel was deleted")
 }
 
 // A node delivers its backlog after nodes has changed. Its removal is reported, whether or not it responds.
@@ -117,11 +123,11 @@ func TestBacklogOfAnotherNode(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"network": "bench", "odb": "replicated"}})
-	token := first.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	token := first.JoinToken(joinapi.CreateJoinToken{Uses: 2}).Token
 	nodetest.Join(t, "a", token)
 	b := nodetest.Join(t, "b", token)
 	testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {
-		group, err := first.API.ODBGroup(t.Context())
+		group, err := first.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		return err == nil && group.Spare > 0
 	})
 	s := newBufferedSite(t, first.API)
@@ -141,15 +147,15 @@ func TestBacklogOfAnotherNode(t *testing.T) {
 
 	s.must(nil, b.Stop())
 	testkit.Eventually(t, "the backlog is unknown", func() bool {
-		all, err := first.API.Consumers(t.Context())
-		return err == nil && slices.ContainsFunc(all.Channels, func(c api.ChannelSummary) bool { return c.Channel == "poll" && c.Backlog == nil })
+		all, err := first.API.Call(t.Context(), channelapi.ListConsumers, wire.None{})
+		return err == nil && slices.ContainsFunc(all.Channels, func(c channelapi.ChannelSummary) bool { return c.Channel == "poll" && c.Backlog == nil })
 	})
 	s.uplink.Stop()
 	fill("a")
-	testkit.Succeeds(t, func() error { return first.API.RemoveNode(t.Context(), "b") })
-	s.awaitFinding(api.ConditionReadingsLost, "node b was removed while it was unreachable")
-	testkit.Succeeds(t, func() error { return first.API.RemoveNode(t.Context(), "a") })
-	t.Log(s.awaitFinding(api.ConditionReadingsLost, "node a was removed with").Detail)
+	testkit.Succeeds(t, func() error { return first.API.Do(t.Context(), nodeapi.RemoveNode, wire.Name{Name: "b"}) })
+	s.awaitFinding(healthapi.ConditionReadingsLost, "node b was removed while it was unreachable")
+	testkit.Succeeds(t, func() error { return first.API.Do(t.Context(), nodeapi.RemoveNode, wire.Name{Name: "a"}) })
+	t.Log(s.awaitFinding(healthapi.ConditionReadingsLost, "node a was removed with").Detail)
 }
 
 func TestRestoreReportsTheLostBacklog(t *testing.T) {
@@ -165,5 +171,5 @@ func TestRestoreReportsTheLostBacklog(t *testing.T) {
 	ports := map[string]string{"traffic": "127.0.0.1:0", "control": "127.0.0.1:0"}
 	s.must(recovery.Restore(t.Context(), recovery.RestoreConfig{File: file, Passphrase: phrase, Dir: dir, Values: ports}))
 	s.admin, _ = startNodeIn(t, dir)
-	s.awaitFinding(api.ConditionReadingsLost, "restored from a backup")
+	s.awaitFinding(healthapi.ConditionReadingsLost, "restored from a backup")
 }

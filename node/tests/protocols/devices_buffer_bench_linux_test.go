@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/odb"
 )
 
@@ -77,7 +78,7 @@ func TestDrainingAWeekOfReadings(t *testing.T) {
 	box := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: kittest.Binary(t), Nodes: 1, Settings: map[string]string{"log_level": "info"}}).Boxes[0]
 	s := newBufferedSite(t, box.API)
 	s.poll("1s", batchedOnDisk+", enabled: false")
-	d, err := box.API.Definition(t.Context(), "channel", "poll")
+	d, err := box.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "poll"})
 	s.must(nil, err)
 	s.must(nil, box.Stop())
 	fillBuffer(t, box.Dir, d, week)

@@ -14,10 +14,15 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/sourcetest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // bufferedSite is a counting device, and a receiver behind an uplink that starts down.
@@ -113,10 +118,10 @@ func (s *bufferedSite) awaitAll(stops int64) []forwardedReading {
 	return got
 }
 
-func (s *bufferedSite) awaitFinding(condition, part string) (found api.Finding) {
+func (s *bufferedSite) awaitFinding(condition, part string) (found healthapi.Finding) {
 	s.t.Helper()
 	testkit.Succeeds(s.t, func() error {
-		status, err := s.admin.API.Status(s.t.Context())
+		status, err := s.admin.API.Call(s.t.Context(), statusapi.GetStatus, wire.None{})
 		if err != nil {
 			return err
 		}
@@ -142,7 +147,7 @@ func replicatedFleet(t *testing.T, cfg nodetest.FleetConfig) []*nodetest.Box {
 	cfg.Binary, cfg.Nodes, cfg.ODB = kittest.Binary(t), 3, "replicated"
 	boxes := nodetest.NewFleet(t, cfg).Boxes
 	testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {
-		group, err := boxes[0].API.ODBGroup(t.Context())
+		group, err := boxes[0].API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		return err == nil && group.Spare > 0
 	})
 	return boxes
@@ -184,18 +189,18 @@ func TestDiskBufferOutlivesItsChannel(t *testing.T) {
 	s.poll("50ms", disk)
 	s.awaitPolls(10)
 	s.poll("50ms", disk+", enabled: false")
-	s.awaitFinding(api.ConditionChannelDown, "until the channel is enabled")
+	s.awaitFinding(healthapi.ConditionChannelDown, "until the channel is enabled")
 	testkit.Succeeds(t, func() error {
-		s.must(n.API.RotateKeys(ctx, client.RotateKeys{}))
-		_, err := n.API.ForgetKeys(ctx, client.ForgetKeys{})
+		s.must(n.API.Call(ctx, keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{})))
+		_, err := n.API.Call(ctx, keyapi.ForgetKeysOp, wire.WithBody(keyapi.ForgetKeys{}))
 		return err
 	})
 	s.must(nil, n.Stop())
 	s.admin, _ = startNodeIn(t, dir)
 	s.poll("50ms", disk)
-	d, err := s.admin.API.Definition(ctx, "channel", "poll")
+	d, err := s.admin.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "poll"})
 	s.must(nil, err)
-	s.must(s.admin.API.RenameDefinition(ctx, d, client.RenameDefinition{Name: "renamed"}))
+	s.must(s.admin.API.RenameDefinition(ctx, d, definitionapi.RenameDefinition{Name: "renamed"}))
 	s.awaitPolls(10)
 	s.uplink.Start()
 	s.awaitAll(3)
@@ -211,7 +216,7 @@ func TestPausedChannelFillsItsBuffer(t *testing.T) {
 	s.poll("10ms", "service: record, attempts: 1, pause_after: 1, readings: {max_size: 2KiB}")
 	unresolved(t, n, 1)
 	kittest.AwaitProblem(t, n, "paused after dead letters")
-	s.awaitFinding(api.ConditionReadingsLost, "the buffer was full")
+	s.awaitFinding(healthapi.ConditionReadingsLost, "the buffer was full")
 	r.failing.Store(false)
 	s.poll("10ms", "service: record, readings: {buffer: memory}")
 	if got := r.await(t, `"values"`); !strings.Contains(got[0], `{"n":2}`) {
@@ -239,7 +244,7 @@ func TestPollingNodeCrashesWithoutQuorum(t *testing.T) {
 	boxes[2].Thaw()
 	s.admin.API = boxes[1].API
 	s.awaitPolls(20)
-	got, gap := s.awaitAll(1), s.awaitFinding(api.ConditionReadingsLost, "stopped unexpectedly")
+	got, gap := s.awaitAll(1), s.awaitFinding(healthapi.ConditionReadingsLost, "stopped unexpectedly")
 	if t.Log(gap.Message, gap.Detail); gap.Value != 1 || killed.Sub(gap.Since).Abs() > 2*time.Second || got[100].Time.After(killed) {
 		t.Errorf("got %+v, want one gap from %s, and the original time in %+v", gap, killed, got[100])
 	}
@@ -280,7 +285,7 @@ export const publish = service({ name: "whole.publish", handle(ctx, r) { ctx.pub
 		}
 		return int64(len(seen)) >= last-1
 	})
-	t.Log(s.awaitFinding(api.ConditionReadingsLost, "lease").Detail)
+	t.Log(s.awaitFinding(healthapi.ConditionReadingsLost, "lease").Detail)
 }
 
 // No node has a quorum while the holder is frozen, so the next leader extends the lease as if it had been renewed.
@@ -309,7 +314,7 @@ export const drop = service({ name: "idle.drop", handle() {} });`)
 	for _, b := range frozen {
 		b.Thaw()
 	}
-	if gap := s.awaitFinding(api.ConditionReadingsLost, "suspended"); gap.Since.After(frozenAt) {
+	if gap := s.awaitFinding(healthapi.ConditionReadingsLost, "suspended"); gap.Since.After(frozenAt) {
 		t.Errorf("got %+v, want a gap from %s", gap, frozenAt)
 	}
 }

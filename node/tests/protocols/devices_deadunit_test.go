@@ -9,10 +9,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // connectGateway defines the connection "plc" and polls its unit 2. Unit 1 is silent until it is
@@ -46,14 +48,14 @@ func TestDeadUnitHasItsOwnFinding(t *testing.T) {
 	n, r := startNode(t)
 	s := newBufferedSite(t, n.API)
 	connectGateway(t, n, r)
-	s.awaitFinding(api.ConditionConnectionDown, "uplink")
+	s.awaitFinding(healthapi.ConditionConnectionDown, "uplink")
 	for _, settings := range []string{onDisk, "service: record, readings: {buffer: memory}"} {
 		s.poll("100ms", settings)
-		if f := s.awaitFinding(api.ConditionReadingsDegraded, "unit 1"); f.Name != "poll" || f.NoAlert {
+		if f := s.awaitFinding(healthapi.ConditionReadingsDegraded, "unit 1"); f.Name != "poll" || f.NoAlert {
 			t.Errorf("got %+v, want an alert for the channel", f)
 		}
-		status, err := n.API.Status(t.Context())
-		if s.must(nil, err); slices.ContainsFunc(status.Health.Findings, func(f api.Finding) bool { return f.Condition == api.ConditionChannelDown }) {
+		status, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
+		if s.must(nil, err); slices.ContainsFunc(status.Health.Findings, func(f healthapi.Finding) bool { return f.Condition == healthapi.ConditionChannelDown }) {
 			t.Errorf("got %+v, want no channel that is down", status.Health.Findings)
 		}
 	}

@@ -12,9 +12,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/outcomeapi"
 )
 
 // silentPartner defines a partner that responds to nothing, and returns its number of POST requests.
@@ -61,19 +64,19 @@ func TestDecisionRefersToOneAttempt(t *testing.T) {
 		first := onceRecords(t, n, true, 1)[0]
 		release := func(version string, want int64) {
 			t.Helper()
-			out, err := n.API.ReleaseOnce(ctx, client.OnceDecision{Key: first.Key, Version: version})
+			out, err := n.API.Call(ctx, outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: first.Key, Version: version}))
 			if got := requests.Load() + writes.Load(); err != nil || got != want || !strings.Contains(out.Warning, "unknown again") {
 				t.Fatalf("%s: %d requests, want %d and a warning: %+v, %v", name, got, want, out, err)
 			}
 		}
 		release("", 2)
 		second := onceRecords(t, n, true, 1)[0]
-		for _, in := range []client.OnceDecision{{Key: first.Key}, {Key: first.Key, Force: true}, {Key: first.Key, Version: first.Version}} {
-			_, releaseErr := n.API.ReleaseOnce(ctx, in)
+		for _, in := range []outcomeapi.OnceDecision{{Key: first.Key}, {Key: first.Key, Force: true}, {Key: first.Key, Version: first.Version}} {
+			_, releaseErr := n.API.Call(ctx, outcomeapi.ReleaseOnce, wire.WithBody(in))
 			in.Result = []byte("1")
-			_, settleErr := n.API.SettleOnce(ctx, in)
+			_, settleErr := n.API.Call(ctx, outcomeapi.SettleOnce, wire.WithBody(in))
 			for _, err := range []error{releaseErr, settleErr} {
-				if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusConflict {
+				if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusConflict {
 					t.Errorf("%s: %+v got %v, want a conflict", name, in, err)
 				}
 			}
@@ -91,20 +94,20 @@ func TestOnceRecordsShowNoSecret(t *testing.T) {
 		n.Apply(fmt.Sprintf("{kind: secret, name: %s, spec: {value: hush-%[1]s, packages: [shop]}}", name))
 	}
 	records := onceRecords(t, n, true, 2)
-	page, err := n.API.OnceRecords(ctx, client.OnceQuery{After: records[0].Key})
+	page, err := n.API.Call(ctx, outcomeapi.ListOnce, outcomeapi.ListOnceInput{After: records[0].Key})
 	if err != nil || len(page.Items) != 1 || page.Items[0].Version != records[1].Version {
 		t.Fatalf("the second page is %+v, %v", page, err)
 	}
-	_, conflict := n.API.ReleaseOnce(ctx, client.OnceDecision{Key: records[0].Key, Version: "old"})
+	_, conflict := n.API.Call(ctx, outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: records[0].Key, Version: "old"}))
 	shown := []any{records, conflict}
 	for _, key := range []string{records[1].Key, "pay/hush-a"} {
-		out, err := n.API.SettleOnce(ctx, client.OnceDecision{Key: key, Result: []byte(`"hush-a"`)})
+		out, err := n.API.Call(ctx, outcomeapi.SettleOnce, wire.WithBody(outcomeapi.OnceDecision{Key: key, Result: []byte(`"hush-a"`)}))
 		shown = append(shown, out)
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	audit, err := n.API.Audit(ctx, client.AuditQuery{})
+	audit, err := n.API.Call(ctx, auditapi.ListAudit, auditapi.ListAuditInput{})
 	if text := fmt.Sprint(shown, onceRecords(t, n, false, 2), audit); err != nil || strings.Contains(text, "hush") {
 		t.Errorf("got %s, %v", text, err)
 	}

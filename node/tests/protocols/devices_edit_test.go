@@ -10,9 +10,14 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // Each node delivers its own backlog, so readings would be reordered if another node took over.
@@ -49,9 +54,8 @@ func newForwarder(t *testing.T, attempts int) *forwarder {
 	n, _ := startNodeIn(t, testkit.DataDir(t))
 	f.node, f.bufferedSite = n, newBufferedSite(t, n.API)
 	n.Apply(fmt.Sprintf(`{kind: outgoing, name: api, spec: {url: %q, allow: [127.0.0.1], breaker: {failures: 0}}}`, receiver.URL))
-	var code integrationapi.Code
-	f.must(nil, n.API.StarterCode(t.Context(), integrationapi.CodeRequest{Name: "readings", Language: "typescript", Target: "http", Connection: "api", WithChannel: true}, &code))
-	f.must(n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{{Name: "readings", Files: code.Files}}}))
+	code := kittest.Must(n.API.Call(t.Context(), integrationapi.StarterCode, wire.WithBody(integrationapi.CodeRequest{Name: "readings", Language: "typescript", Target: "http", Connection: "api", WithChannel: true})))(t)
+	f.must(n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{{Name: "readings", Files: code.Files}}})))
 	f.poll("1s", fmt.Sprintf("service: readings.forward, attempts: %d", attempts))
 	testkit.Eventually(t, "the first reading is posted", func() bool { return len(f.received()) > 0 })
 	return f
@@ -61,9 +65,9 @@ func (f *forwarder) received() []string { return slices.Collect(strings.Lines(f.
 
 func (f *forwarder) rename(t *testing.T, from, to string) {
 	t.Helper()
-	d, err := f.node.API.Definition(t.Context(), "channel", from)
+	d, err := f.node.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: from})
 	f.must(nil, err)
-	f.must(f.node.API.RenameDefinition(t.Context(), d, client.RenameDefinition{Name: to}))
+	f.must(f.node.API.RenameDefinition(t.Context(), d, definitionapi.RenameDefinition{Name: to}))
 }
 
 func TestForwarderRetainsItsKeyAfterARename(t *testing.T) {
@@ -76,7 +80,7 @@ func TestForwarderRetainsItsKeyAfterARename(t *testing.T) {
 	if all := f.received(); all[len(all)-1] != all[0] {
 		t.Errorf("the repeats differ: %q", all)
 	}
-	out, err := f.node.API.Resend(t.Context(), client.Resend{Query: &client.MessageQuery{Service: "readings.forward"}})
+	out, err := f.node.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: &messageapi.MessageQuery{Service: "readings.forward"}}))
 	if err != nil || len(out.Items) > 0 {
 		t.Errorf("a bulk resend selects attempts of a buffered reading: %+v, %v", out.Items, err)
 	}
@@ -93,7 +97,7 @@ func TestResentReadingRetainsTheFormerName(t *testing.T) {
 		f.rename(t, name, next)
 		name = next
 		testkit.Eventually(t, "the renamed channel delivers", func() bool { return strings.Contains(f.posts.String(), next) })
-		f.must(f.node.API.Resend(t.Context(), client.Resend{IDs: []string{letters[len(letters)-1].ID}, Key: next}))
+		f.must(f.node.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{letters[len(letters)-1].ID}, Key: next})))
 		if got := strings.Count(f.posts.String(), first); got != i+2 {
 			t.Fatalf("the first post occurs %d times, want %d:\n%s", got, i+2, f.posts.String())
 		}

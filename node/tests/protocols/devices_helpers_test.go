@@ -9,10 +9,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // recorder is the Go service "record", which stores its inputs as JSON with sorted keys.
@@ -98,10 +98,10 @@ export const run = service({ name: "plc.run", handle(ctx, { verb, ...args }: any
 }
 
 // unresolved waits for at least so many dead letters.
-func unresolved(t *testing.T, n *nodetest.Node, want int) (messages []client.Message) {
+func unresolved(t *testing.T, n *nodetest.Node, want int) (messages []messageapi.Message) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		page, err := n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
+		page, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true})
 		if messages = page.Items; len(messages) < want {
 			return fmt.Errorf("want %d dead letters, got %+v: %w", want, messages, err)
 		}

@@ -9,9 +9,10 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func modbusConnection(port any, more string) string {
@@ -114,7 +115,7 @@ func TestStoppedChannelStoresItsReadings(t *testing.T) {
 	messages := unresolved(t, n, 3)
 	r.failing.Store(false)
 	for _, m := range messages {
-		if out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{m.ID}}); err != nil || m.Code != "channel_stopped" || out.Items[0].Outcome != "done" {
+		if out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{m.ID}})); err != nil || m.Code != "channel_stopped" || out.Items[0].Outcome != "done" {
 			t.Fatalf("resend of %+v: got %+v, %v", m, out, err)
 		}
 	}

@@ -9,10 +9,13 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/deviceapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/joinapi"
 )
 
 func TestOPCUATrustAndBrowse(t *testing.T) {
@@ -20,19 +23,19 @@ func TestOPCUATrustAndBrowse(t *testing.T) {
 	t.Parallel()
 	server, fingerprint := testservers.OPCUA(t)
 	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"odb": "replicated", "network": "bench"}})
-	edge := nodetest.Join(t, "edge", n.JoinToken(client.CreateJoinToken{}).Token)
-	pair, err := n.API.GenerateClientCertificate(t.Context(), "plc")
+	edge := nodetest.Join(t, "edge", n.JoinToken(joinapi.CreateJoinToken{}).Token)
+	pair, err := n.API.Call(t.Context(), deviceapi.GenerateClientCertificate, wire.Name{Name: "plc"})
 	if err != nil || !strings.Contains(string(pair.Key), `"sealed:`) {
 		t.Fatalf("got the key %.20s, %v; want it encrypted", pair.Key, err)
 	}
 	trust := func(sum string) {
 		n.Apply(fmt.Sprintf("kind: outgoing\nname: plc\nspec: {type: opcua, host: 127.0.0.1, port: %d, allow: [127.0.0.1], opcua: {certificate: %q, key: %s, fingerprint: %q}}", server.Port, pair.Certificate, pair.Key, sum))
 	}
-	browse := func(q client.BrowseRequest, want ...string) (page client.BrowseResult) {
+	browse := func(q base.BrowseRequest, want ...string) (page base.BrowseResult) {
 		t.Helper()
 		q.Node = "edge"
 		testkit.Succeeds(t, func() (err error) {
-			page, err = n.API.Browse(t.Context(), "plc", q)
+			page, err = n.API.Call(t.Context(), deviceapi.BrowseConnection, wire.WithNameAndBody("plc", q))
 			return err
 		})
 		if text, _ := json.Marshal(page); page.Node != "edge" || !containsAll(string(text), want...) {
@@ -41,13 +44,13 @@ func TestOPCUATrustAndBrowse(t *testing.T) {
 		return page
 	}
 	trust("")
-	trust(browse(client.BrowseRequest{}, `"items":[]`, `"sha256":"`+fingerprint).Untrusted.SHA256)
-	browse(client.BrowseRequest{}, `"name":"Counters","class":"object"}`, `"value":"A1","quality":"good","status":"Good"}`,
+	trust(browse(base.BrowseRequest{}, `"items":[]`, `"sha256":"`+fingerprint).Untrusted.SHA256)
+	browse(base.BrowseRequest{}, `"name":"Counters","class":"object"}`, `"value":"A1","quality":"good","status":"Good"}`,
 		`{"id":"nsu=urn:plant;s=Level","name":"Level","class":"variable","type":"Double","value":1.5,"quality":"good","status":"Good","writable":true}`,
 		`"type":"Float[]","value":[20.5,null,22.5],"quality":"uncertain"`)
-	browse(client.BrowseRequest{Parent: "i=2253"}, `"type":"ServerStatusDataType"`, "read their members")
-	browse(client.BrowseRequest{Parent: "nsu=urn:other;s=Level"}, "the server has no node")
-	q, seen := client.BrowseRequest{Parent: "nsu=urn:plant;s=Counters", Limit: 500}, map[string]bool{}
+	browse(base.BrowseRequest{Parent: "i=2253"}, `"type":"ServerStatusDataType"`, "read their members")
+	browse(base.BrowseRequest{Parent: "nsu=urn:other;s=Level"}, "the server has no node")
+	q, seen := base.BrowseRequest{Parent: "nsu=urn:plant;s=Counters", Limit: 500}, map[string]bool{}
 	for range 3 {
 		page := browse(q)
 		for _, item := range page.Items {
@@ -59,9 +62,9 @@ func TestOPCUATrustAndBrowse(t *testing.T) {
 		t.Errorf("got %d counters and the next offset %d, want all 1100", len(seen), q.Offset)
 	}
 	trust(strings.Repeat("0", 64))
-	browse(client.BrowseRequest{}, `"items":[]`, `"changed":true`)
+	browse(base.BrowseRequest{}, `"items":[]`, `"changed":true`)
 	edge.Stop()
-	if _, err = n.API.Browse(t.Context(), "plc", client.BrowseRequest{Node: "edge"}); !strings.Contains(fmt.Sprint(err), "browse from node edge") {
+	if _, err = n.API.Call(t.Context(), deviceapi.BrowseConnection, wire.WithNameAndBody("plc", base.BrowseRequest{Node: "edge"})); !strings.Contains(fmt.Sprint(err), "browse from node edge") {
 		t.Errorf("got %v, want an error that names the stopped node", err)
 	}
 }
@@ -115,7 +118,7 @@ func TestOPCUAChanges(t *testing.T) {
 	kittest.AwaitProblem(t, n, "replace ns=2 with nsu=urn:plant")
 	r.await(t, `"quality":"good"`, `"value":1.5}`) // the same variable, at its new index
 	site := &bufferedSite{t: t, admin: n}
-	site.awaitFinding(api.ConditionReadingsLost, "the subscription was interrupted")
+	site.awaitFinding(healthapi.ConditionReadingsLost, "the subscription was interrupted")
 
 	// There are more variables than the server accepts in one request, and they fill the buffer.
 	var nodes strings.Builder
@@ -130,7 +133,7 @@ func TestOPCUAChanges(t *testing.T) {
 	write("Running", true)
 	gaps := map[string]bool{}
 	testkit.Eventually(t, "later changes are dropped too", func() bool {
-		gaps[site.awaitFinding(api.ConditionReadingsLost, "the buffer was full").Detail] = true
+		gaps[site.awaitFinding(healthapi.ConditionReadingsLost, "the buffer was full").Detail] = true
 		return len(gaps) > 2 // the first result can predate the write
 	})
 	write("Counting", false)

@@ -15,11 +15,16 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 const shopServices = `import { service, ServiceError } from "@signalbox/sdk";
@@ -69,21 +74,21 @@ func publishToShop(t *testing.T, n *nodetest.Node, service string, bodies ...str
 	n.Deploy("shop", shopServices)
 	n.Apply("{kind: channel, name: shop, spec: {transport: topic, topic: {name: shop}, backoff: 1ms, max_wait: 0s, service: " + service + "}}")
 	for _, body := range bodies {
-		if _, err := n.API.Publish(t.Context(), "shop", client.Publish{Body: []byte(body)}); err != nil {
+		if _, err := n.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("shop", topicapi.Publish{Body: []byte(body)})); err != nil {
 			t.Fatal(err)
 		}
 	}
 	unresolved(t, n, len(bodies))
 	testkit.Eventually(t, "the queue is empty", func() bool {
-		all, err := n.API.Subscriptions(t.Context())
+		all, err := n.API.List(t.Context(), topicapi.ListSubscriptions, wire.None{})
 		return err == nil && all[0].Depth == 0
 	})
 }
 
-func onceRecords(t *testing.T, n *nodetest.Node, lost bool, want int) (records []client.OnceRecord) {
+func onceRecords(t *testing.T, n *nodetest.Node, lost bool, want int) (records []outcomeapi.OnceRecord) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		page, err := n.API.OnceRecords(t.Context(), client.OnceQuery{Lost: lost})
+		page, err := n.API.Call(t.Context(), outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: lost})
 		if records = page.Items; len(records) != want {
 			return fmt.Errorf("want %d records in %+v: %w", want, records, err)
 		}
@@ -95,18 +100,18 @@ func onceRecords(t *testing.T, n *nodetest.Node, lost bool, want int) (records [
 // decide settles or releases a key, and checks that its message succeeds and a second operator gets conflicts.
 func decide(t *testing.T, n *nodetest.Node, key string, happened bool) {
 	t.Helper()
-	send := func(happened bool) (client.OnceDecided, error) {
+	send := func(happened bool) (outcomeapi.OnceDecided, error) {
 		if happened {
-			return n.API.SettleOnce(t.Context(), client.OnceDecision{Key: key, Result: []byte(`{"status":200}`)})
+			return n.API.Call(t.Context(), outcomeapi.SettleOnce, wire.WithBody(outcomeapi.OnceDecision{Key: key, Result: []byte(`{"status":200}`)}))
 		}
-		return n.API.ReleaseOnce(t.Context(), client.OnceDecision{Key: key})
+		return n.API.Call(t.Context(), outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: key}))
 	}
 	if out, err := send(happened); err != nil || len(out.Resent) != 1 || kittest.SendRestored(t, n.API, out.Resent)[0].Outcome != "done" {
 		t.Fatalf("decide %s: %+v, %v", key, out, err)
 	}
 	for _, happened := range []bool{true, false} {
 		_, err := send(happened)
-		if p, ok := errors.AsType[*client.Problem](err); !ok || p.Status != http.StatusConflict {
+		if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusConflict {
 			t.Errorf("second decision about %s: got %v, want a conflict", key, err)
 		}
 	}
@@ -137,21 +142,23 @@ func settlePayments(t *testing.T, n *nodetest.Node, restore bool) {
 		t.Errorf("listed %+v", r)
 	}
 	testkit.Eventually(t, "health reports them", func() bool {
-		s, err := n.API.Status(t.Context())
-		return err == nil && slices.ContainsFunc(s.Health.Findings, func(f api.Finding) bool { return f.Condition == api.ConditionUnknownOutcome && f.Value == 2 })
+		s, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
+		return err == nil && slices.ContainsFunc(s.Health.Findings, func(f healthapi.Finding) bool {
+			return f.Condition == healthapi.ConditionUnknownOutcome && f.Value == 2
+		})
 	})
 	if r := onceRecords(t, n, false, 3)[2]; !strings.Contains(r.Warning, "429") { // pay/unbooked has expired
 		t.Errorf("no warning in %+v", r)
 	}
-	for _, bad := range []client.OnceDecision{{}, {Key: "pay/charged"}, {Key: "\x00", Result: []byte("1")}, {Key: "pay/charged", Version: "old", Result: []byte("1")}} {
-		if _, err := n.API.SettleOnce(t.Context(), bad); err == nil {
+	for _, bad := range []outcomeapi.OnceDecision{{}, {Key: "pay/charged"}, {Key: "\x00", Result: []byte("1")}, {Key: "pay/charged", Version: "old", Result: []byte("1")}} {
+		if _, err := n.API.Call(t.Context(), outcomeapi.SettleOnce, wire.WithBody(bad)); err == nil {
 			t.Errorf("settled with %+v", bad)
 		}
 	}
 	decide(t, n, "pay/charged", true)
 	decide(t, n, "pay/dropped", false)
 	decide(t, n, "pay/throttled", false)
-	if _, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{unresolved(t, n, 1)[0].ID}, OverwriteNewer: restore}); err != nil {
+	if _, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{unresolved(t, n, 1)[0].ID}, OverwriteNewer: restore})); err != nil {
 		t.Fatal(err)
 	}
 	want := map[string]int{}
@@ -189,7 +196,7 @@ func TestSettledWritesAreExecutedOnce(t *testing.T) {
 	n.Apply(modbusConnection(port, ", ping_every: 0s"))
 	publishToShop(t, n, "shop.dose", "0", "3")
 	records := onceRecords(t, n, true, 2)
-	if out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{records[0].CID}}); err != nil || out.Items[0].Outcome != "skipped" {
+	if out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{records[0].CID}})); err != nil || out.Items[0].Outcome != "skipped" {
 		t.Errorf("a resend before the decision: %+v, %v", out, err)
 	}
 	for _, r := range records {

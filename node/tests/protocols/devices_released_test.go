@@ -11,10 +11,16 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 // The input types below have the fields of 3e6959c. Each service stores its input under its own name.
@@ -113,10 +119,10 @@ func awaitFields(t *testing.T, admin *client.Client, key, want string) {
 	})
 }
 
-func resendAll(t *testing.T, n *nodetest.Node, letters []client.Message) (results []client.Resent) {
+func resendAll(t *testing.T, n *nodetest.Node, letters []messageapi.Message) (results []messageapi.Resent) {
 	t.Helper()
 	for _, letter := range letters {
-		out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{letter.ID}})
+		out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{letter.ID}}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -127,9 +133,9 @@ func resendAll(t *testing.T, n *nodetest.Node, letters []client.Message) (result
 
 func renameChannel(t *testing.T, n *nodetest.Node, from, to string) {
 	t.Helper()
-	d, err := n.API.Definition(t.Context(), "channel", from)
+	d, err := n.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: from})
 	if err == nil {
-		_, err = n.API.RenameDefinition(t.Context(), d, client.RenameDefinition{Name: to})
+		_, err = n.API.RenameDefinition(t.Context(), d, definitionapi.RenameDefinition{Name: to})
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -137,7 +143,7 @@ func renameChannel(t *testing.T, n *nodetest.Node, from, to string) {
 }
 
 // resendAfterRename renames the channel of the service "meter", and requires that letters can be resent.
-func resendAfterRename(t *testing.T, n *nodetest.Node, letters []client.Message) {
+func resendAfterRename(t *testing.T, n *nodetest.Node, letters []messageapi.Message) {
 	t.Helper()
 	before := len(unresolved(t, n, 1))
 	renameChannel(t, n, "poll", "renamed")
@@ -173,8 +179,8 @@ func TestReleasedTypesGetRelayedReadings(t *testing.T) {
 		t.Fatal(err)
 	}
 	n := nodetest.Start(t, nodetest.Options{Compiled: []service.Module{module}, Settings: map[string]string{"python": testkit.PythonWith(t, "pydantic")}})
-	python := client.NewPackage("models", map[string][]byte{"models.py": []byte(pythonServices)})
-	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{python}}); err != nil {
+	python := api.NewPackage("models", map[string][]byte{"models.py": []byte(pythonServices)})
+	if _, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{python}})); err != nil {
 		t.Fatal(err)
 	}
 	n.Deploy("released", releasedServices)
@@ -197,12 +203,12 @@ func TestReleasedTypesGetRelayedReadings(t *testing.T) {
 			t.Errorf("POST /%s: got %d %s, want an unknown field", name, got.Status, got.Body)
 		}
 	}
-	if _, err := n.API.Publish(t.Context(), "devices", client.Publish{Body: json.RawMessage(reading)}); err != nil {
+	if _, err := n.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("devices", topicapi.Publish{Body: json.RawMessage(reading)})); err != nil {
 		t.Fatal(err)
 	}
-	var letters []client.Message
+	var letters []messageapi.Message
 	testkit.Eventually(t, "the publication is a dead letter", func() bool {
-		letters = slices.DeleteFunc(unresolved(t, n, 1), func(m client.Message) bool { return m.Transport != "topic" })
+		letters = slices.DeleteFunc(unresolved(t, n, 1), func(m messageapi.Message) bool { return m.Transport != "topic" })
 		return len(letters) > 0
 	})
 	if got := resendAll(t, n, letters); !strings.Contains(got[0].Error, `unknown field "id"`) {

@@ -11,9 +11,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 )
 
 // replayRig has a message that has failed, because the device does not confirm its first 9.
@@ -58,11 +62,11 @@ export const s = service({ name: "replay", handle(ctx) {
 // decide decides the last of so many listed outcomes, and checks all that the device has received.
 func (r *replayRig) decide(listed int, happened bool, want int64) {
 	r.t.Helper()
-	record, send := onceRecords(r.t, r.Node, true, listed)[listed-1], r.API.ReleaseOnce
+	record, send := onceRecords(r.t, r.Node, true, listed)[listed-1], outcomeapi.ReleaseOnce
 	if happened {
-		send = r.API.SettleOnce
+		send = outcomeapi.SettleOnce
 	}
-	out, err := send(r.t.Context(), client.OnceDecision{Key: record.Key})
+	out, err := r.API.Call(r.t.Context(), send, wire.WithBody(outcomeapi.OnceDecision{Key: record.Key}))
 	if got := r.received.Load(); err != nil || got != want || record.Kind == "write" && record.Value == "" {
 		r.t.Fatalf("the device received %d, want %d, after deciding %+v: %+v, %v", got, want, record, out, err)
 	}
@@ -112,9 +116,9 @@ func TestResumeAfterARename(t *testing.T) {
 	t.Parallel()
 	r := startReplay(t, `w(1, 9, 3)`)
 	r.Deploy("replay", `import { service } from "@signalbox/sdk"; export const s = service({ name: "replay", handle() {} });`)
-	d, err := r.API.Definition(t.Context(), "outgoing", "plc")
+	d, err := r.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: "plc"})
 	if err == nil {
-		_, err = r.API.RenameDefinition(t.Context(), d, client.RenameDefinition{Name: "mixer"})
+		_, err = r.API.RenameDefinition(t.Context(), d, definitionapi.RenameDefinition{Name: "mixer"})
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -127,11 +131,11 @@ func TestOnceWithOtherEffectsNeedsItsOwnDecision(t *testing.T) {
 	t.Parallel()
 	r := startReplay(t, `ctx.once("k", () => { ctx.conn.file("audit").write({ path: ctx.cid, text: "x" }); w(1, 9, 3) })`)
 	onceRecords(t, r.Node, true, 2)
-	if _, err := r.API.ReleaseOnce(t.Context(), client.OnceDecision{Key: "k"}); err == nil {
+	if _, err := r.API.Call(t.Context(), outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: "k"})); err == nil {
 		t.Error("released the key before its write")
 	}
 	r.decide(2, true, 19)
-	if _, err := r.API.SettleOnce(t.Context(), client.OnceDecision{Key: "k", Result: []byte("1")}); err == nil {
+	if _, err := r.API.Call(t.Context(), outcomeapi.SettleOnce, wire.WithBody(outcomeapi.OnceDecision{Key: "k", Result: []byte("1")})); err == nil {
 		t.Error("omitted a write without force")
 	}
 	r.decide(1, false, 193)
@@ -150,14 +154,14 @@ func TestConcurrentOncesRepeatNoWrite(t *testing.T) {
 func TestBulkResendSkipsAnUnrecordedWrite(t *testing.T) {
 	t.Parallel()
 	r, ctx := startReplay(t, `w(9)`), t.Context()
-	if _, err := r.API.ReleaseOnce(ctx, client.OnceDecision{Key: onceRecords(t, r.Node, true, 1)[0].Key, NoResend: true}); err != nil {
+	if _, err := r.API.Call(ctx, outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: onceRecords(t, r.Node, true, 1)[0].Key, NoResend: true})); err != nil {
 		t.Fatal(err)
 	}
-	out, err := r.API.Resend(ctx, client.Resend{Query: &client.MessageQuery{Unresolved: true}})
+	out, err := r.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: &messageapi.MessageQuery{Unresolved: true}}))
 	if err != nil || r.received.Load() != 9 || !strings.Contains(out.Items[0].Error, "by its ID") {
 		t.Fatalf("by filter: %+v, %v", out, err)
 	}
-	if out, err = r.API.Resend(ctx, client.Resend{IDs: []string{out.Items[0].ID}}); err != nil || r.received.Load() != 99 || !out.Items[0].MayRepeat {
+	if out, err = r.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{out.Items[0].ID}})); err != nil || r.received.Load() != 99 || !out.Items[0].MayRepeat {
 		t.Errorf("by ID: %+v, %v", out, err)
 	}
 }
@@ -176,12 +180,12 @@ func TestLimitsRepeatNoWriteOfAJob(t *testing.T) {
 	r.Apply(`{kind: job, name: j, spec: {at: "2999-01-01 00:00", service: replay, timeout: 1m, retries: 1, backoff: 1s}}`)
 	for code, limit := range map[string]string{"outgoing_rate_limited": "rate_limit: {requests: 1, per: 1h}, wait_throttled: false", "outgoing_throttled": ""} {
 		r.Apply(fmt.Sprintf("{kind: outgoing, name: api, spec: {url: %q, allow: [127.0.0.1], ping_every: 0s, %s}}", partner.URL, limit))
-		run, err := r.API.RunJob(t.Context(), "j", nil)
+		run, err := r.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody("j", jobapi.RunJob{}))
 		if err != nil {
 			t.Fatal(err)
 		}
 		testkit.Eventually(t, "the run fails with "+code, func() bool {
-			now, err := r.API.Run(t.Context(), run.ID)
+			now, err := r.API.Call(t.Context(), jobapi.ShowRun, wire.ID{ID: run.ID})
 			return err == nil && now.State == "failed" && strings.Contains(now.Reason, code)
 		})
 		if got := writes.Swap(0); got != 1 {

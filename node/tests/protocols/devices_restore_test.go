@@ -7,9 +7,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // A restored node polls the device again, and can resend a reading that had failed.
@@ -25,7 +26,7 @@ func TestReadingsSurviveARestore(t *testing.T) {
 
 	n, r = startNodeIn(t, restoreBackup(t, n))
 	r.await(t, `{"n":2}`)
-	if out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{unresolved(t, n, 1)[0].ID}, OverwriteNewer: true}); err != nil || out.Items[0].Outcome != "done" {
+	if out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{unresolved(t, n, 1)[0].ID}, OverwriteNewer: true})); err != nil || out.Items[0].Outcome != "done" {
 		t.Fatalf("resend of %+v: got %+v, %v", failed, out, err)
 	}
 	r.await(t, `{"n":1}`)

@@ -9,9 +9,12 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func serialSpec(node, device string) string {
@@ -35,8 +38,8 @@ func TestModbusRTUWithPymodbus(t *testing.T) {
 	}
 	operate(0x0D0A)
 
-	test := func(node, device string) client.ConnectionTest {
-		result, err := n.API.TestConnection(t.Context(), client.TestConnection{Spec: []byte(serialSpec(node, device))})
+	test := func(node, device string) connectionapi.ConnectionTest {
+		result, err := n.API.Call(t.Context(), connectionapi.TestConnectionOp, wire.WithBody(connectionapi.TestConnection{Spec: []byte(serialSpec(node, device))}))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -73,17 +76,17 @@ func TestSerialConnectionFromAnotherNode(t *testing.T) {
 	other.Apply("kind: outgoing\nname: plc\nspec: " + spec + "\n---\n" + modbusChannel(`every: 100ms, registers: {n: "input:0"}`, "service: signalbox.echo"))
 	testkit.Eventually(t, "the owner polls", func() bool { return processed(t, &nodetest.Node{API: owner.API}) > 0 })
 	testkit.Succeeds(t, func() error {
-		ping, _ := other.API.Ping(t.Context(), "plc")
-		test, _ := other.API.TestConnection(t.Context(), client.TestConnection{Spec: []byte(spec)})
-		all, _ := other.API.ConnectionsOfAll(t.Context())
+		ping, _ := other.API.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "plc"})
+		test, _ := other.API.Call(t.Context(), connectionapi.TestConnectionOp, wire.WithBody(connectionapi.TestConnection{Spec: []byte(spec)}))
+		all, _ := other.API.List(t.Context(), statusapi.ListConnections, statusapi.ListConnectionsInput{All: true})
 		if up := len(all) == 1 && all[0].Enabled && all[0].State == "up"; !up || !ping.OK || !test.OK || test.Node != owner.Name {
 			return fmt.Errorf("got %+v, %+v and %+v; want the results of %s", ping, test, all, owner.Name)
 		}
 		return nil
 	})
-	applied, err := other.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{
+	applied, err := other.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{
 		Name: "poll.yaml", Text: modbusChannel(`registers: {n: "input:0"}`, "service: signalbox.echo, nodes: "+fleet.Boxes[0].Name),
-	}}})
+	}}}))
 	if !strings.Contains(fmt.Sprint(applied), "set nodes="+owner.Name) {
 		t.Errorf("got %+v, %v; want a warning", applied, err)
 	}

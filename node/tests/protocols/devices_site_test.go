@@ -13,6 +13,8 @@ import (
 	"signalbox.internal/node/internal/connector/sourcetest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
 )
 
 var hasPolled = regexp.MustCompile(`signalbox_consumer_settled_total{channel="poll",verdict="done"} [1-9]`)
@@ -47,7 +49,7 @@ func TestSiteBridgesAnOutage(t *testing.T) {
 	fleet := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: kittest.Binary(t), Nodes: 3, ODB: "replicated"})
 	first := nodetest.Node{API: fleet.Boxes[0].API, T: t}
 	testkit.Eventually(t, "the ODB tolerates the loss of a node", func() bool {
-		group, err := first.API.ODBGroup(t.Context())
+		group, err := first.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		return err == nil && group.Spare > 0
 	})
 	first.Deploy("site", siteServices)

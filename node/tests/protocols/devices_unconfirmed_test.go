@@ -10,9 +10,14 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 const doseServices = `import { service, ServiceError } from "@signalbox/sdk";
@@ -52,8 +57,8 @@ func deployDoser(t *testing.T, n *nodetest.Node) *[256]atomic.Int64 {
 	}))
 	n.Apply(strings.Replace(modbusConnection(port, ", timeout: 1h, ping_every: 0s"), "writable: true", "writable: true, max_open: 16", 1))
 	n.Deploy("dose", doseServices)
-	python := client.NewPackage("dosepy", map[string][]byte{"main.py": []byte(dosePython)})
-	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{python}}); err != nil {
+	python := api.NewPackage("dosepy", map[string][]byte{"main.py": []byte(dosePython)})
+	if _, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{python}})); err != nil {
 		t.Fatal(err)
 	}
 	return writes
@@ -68,7 +73,7 @@ func publishDose(t *testing.T, n *nodetest.Node, settings string, address, value
 	t.Helper()
 	name := fmt.Sprint("dose", address)
 	n.Apply(fmt.Sprintf("{kind: channel, name: %s, spec: {transport: topic, topic: {name: %[1]s}, backoff: 1ms, max_wait: 0s, %s}}", name, settings))
-	if _, err := n.API.Publish(t.Context(), name, client.Publish{Body: dose(address, value)}); err != nil {
+	if _, err := n.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody(name, topicapi.Publish{Body: dose(address, value)})); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -78,7 +83,7 @@ func runDoseJob(t *testing.T, n *nodetest.Node, settings string, address, value 
 	t.Helper()
 	name := fmt.Sprint("dose", address)
 	n.Apply(fmt.Sprintf(`{kind: job, name: %s, spec: {at: "2999-01-01 00:00", retries: 4, backoff: 1s, %s}}`, name, settings))
-	run, err := n.API.RunJob(t.Context(), name, dose(address, value))
+	run, err := n.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody(name, jobapi.RunJob{Payload: dose(address, value)}))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -89,7 +94,7 @@ func runDoseJob(t *testing.T, n *nodetest.Node, settings string, address, value 
 func awaitUnconfirmed(t *testing.T, n *nodetest.Node, messages int, runs ...string) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		subscriptions, err := n.API.Subscriptions(t.Context())
+		subscriptions, err := n.API.List(t.Context(), topicapi.ListSubscriptions, wire.None{})
 		var depth, dead int64
 		for _, s := range subscriptions {
 			depth, dead = depth+s.Depth, dead+s.DeadLetters
@@ -98,7 +103,7 @@ func awaitUnconfirmed(t *testing.T, n *nodetest.Node, messages int, runs ...stri
 			return fmt.Errorf("want %d dead letters and no backlog in %+v: %w", messages, subscriptions, err)
 		}
 		for _, id := range runs {
-			if run, err := n.API.Run(t.Context(), id); run.State != "failed" || !strings.Contains(run.Reason, "may have executed") {
+			if run, err := n.API.Call(t.Context(), jobapi.ShowRun, wire.ID{ID: id}); run.State != "failed" || !strings.Contains(run.Reason, "may have executed") {
 				return fmt.Errorf("want an unconfirmed write in %+v: %w", run, err)
 			}
 		}
@@ -156,7 +161,7 @@ func TestUnconfirmedWriteOnEveryRoute(t *testing.T) {
 
 	for _, m := range unresolved(t, n, 8) {
 		if m.Channel == "dose3" {
-			if _, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{m.ID}}); err != nil {
+			if _, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{m.ID}})); err != nil {
 				t.Fatal(err)
 			}
 		}

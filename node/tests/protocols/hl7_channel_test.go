@@ -10,9 +10,11 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 func TestAcknowledgements(t *testing.T) {
@@ -29,7 +31,7 @@ func TestAcknowledgements(t *testing.T) {
 	p.expect("\x0bMSH|^~\\&|LAB|SOUTH|HIS|NORTH|", "|ACK^A01^ACK|", "MSA|AA|1\r")
 	p.expect("MSA|AA|2\r")
 	w.await(t, "Other", "Slow", "Second")
-	if found, err := n.API.Timeline(t.Context(), "patient=4711"); err != nil || len(found.Messages) != 3 {
+	if found, err := n.API.Call(t.Context(), messageapi.MessageTimeline, messageapi.MessageTimelineInput{Key: "patient=4711"}); err != nil || len(found.Messages) != 3 {
 		t.Errorf("found %d messages by their business key, want 3: %v", len(found.Messages), err)
 	}
 
@@ -227,7 +229,7 @@ func TestOtherFramings(t *testing.T) {
 		"at most 4MiB": channelYAML("x", ":2575", "", "body: hl7, service: plain.echo, async: true, max_body: 5MiB"),
 		"example 2575": "kind: outgoing\nname: x\nspec: {type: tcp, host: 127.0.0.1}",
 	} {
-		_, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "x.yaml", Text: definition}}})
+		_, err := n.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "x.yaml", Text: definition}}}))
 		if err == nil || !strings.Contains(strings.ReplaceAll(err.Error(), "/", "."), want) {
 			t.Errorf("got %v, want an error about %s", err, want)
 		}

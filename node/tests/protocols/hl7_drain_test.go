@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // unacknowledged returns messages that request no acknowledgement.
@@ -77,7 +77,7 @@ func TestStopStoresWhatItCannotProcess(t *testing.T) {
 	n, w = startWard(t, o)
 	close(w.release)
 	stored := unresolvedMessages(t, n, 3)["channel_stopped"]
-	slices.SortFunc(stored, func(a, b client.Message) int { return cmp.Compare(a.Source, b.Source) })
+	slices.SortFunc(stored, func(a, b messageapi.Message) int { return cmp.Compare(a.Source, b.Source) })
 	for _, m := range stored {
 		resend(t, n, m, "done")
 	}

@@ -10,9 +10,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func TestBatchFiles(t *testing.T) {
@@ -30,11 +31,11 @@ func TestBatchFiles(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	fails := func(name, content, want string) (failed client.Message) {
+	fails := func(name, content, want string) (failed messageapi.Message) {
 		t.Helper()
 		drop(name, content)
 		testkit.Eventually(t, want, func() bool {
-			page, _ := n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
+			page, _ := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true})
 			for _, failed = range page.Items {
 				if strings.Contains(failed.Error, want) {
 					return true
@@ -51,7 +52,7 @@ func TestBatchFiles(t *testing.T) {
 	failed := fails("results.hl7", batch+"BTS|20\rFTS|1\r\x1a", "unknown patient")
 	l.expect(t, messages[:10]...)
 	l.rejects.Store(nil)
-	if _, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}}); err != nil {
+	if _, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{failed.ID}})); err != nil {
 		t.Fatal(err)
 	}
 	l.expect(t, messages[9:]...) // from the checkpoint
@@ -97,7 +98,7 @@ func TestBatchFiles(t *testing.T) {
 			t.Errorf("%s: got %.300q, %v", pattern, got, err)
 		}
 	}
-	if out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}, Key: "first"}); err != nil || out.Items[0].Outcome != "refused" {
+	if out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{failed.ID}, Key: "first"})); err != nil || out.Items[0].Outcome != "refused" {
 		t.Fatalf("got %+v, %v", out, err)
 	}
 	l.rejects.Store(nil)
@@ -111,7 +112,7 @@ func TestBatchFiles(t *testing.T) {
 	n.Apply(channel + ", bad_records: reject, min_records: 3}}")
 	failed = fails("late.hl7", strings.Join(messages[:4], "")+"BTS|9\r", ": message 3: ")
 	l.expect(t, messages[:4]...)
-	page, err := n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true, CID: failed.CID, Service: "ts.relay", Outgoing: "lab"})
+	page, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true, CID: failed.CID, Service: "ts.relay", Outgoing: "lab"})
 	if err != nil || len(page.Items) != 1 || !strings.Contains(failed.Source, ".3.hl7/") {
 		t.Errorf("the filters find %+v for %s: %v", page.Items, failed.Source, err)
 	}
@@ -128,7 +129,7 @@ func TestBatchFiles(t *testing.T) {
 	if err := os.WriteFile(filepath.Join(dir, "files/inbox/failed/edited.hl7"), []byte(strings.Join(messages[2:5], "")), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{whole.ID}, Key: "early"}); !strings.Contains(fmt.Sprint(out), "skipped messages (3)") {
+	if out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{whole.ID}, Key: "early"})); !strings.Contains(fmt.Sprint(out), "skipped messages (3)") {
 		t.Fatalf("got %+v, %v", out, err)
 	}
 	if err := os.Remove(strings.Join(testkit.Glob(t, dir, "files/inbox/failed/edited*.3.hl7"), "")); err != nil {

@@ -15,11 +15,12 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/library/hl7"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // ward is the Go service "ward". The patient's name in PID-5 selects what it does.
@@ -158,15 +159,15 @@ func admit(id, name string, more ...string) string {
 }
 
 // unresolvedMessages waits for so many failed messages, and returns them by their error code.
-func unresolvedMessages(t *testing.T, n *nodetest.Node, want int) map[string][]client.Message {
+func unresolvedMessages(t *testing.T, n *nodetest.Node, want int) map[string][]messageapi.Message {
 	t.Helper()
-	var byCode map[string][]client.Message
+	var byCode map[string][]messageapi.Message
 	testkit.Succeeds(t, func() error {
-		page, err := n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
+		page, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true})
 		if err != nil || len(page.Items) != want {
 			return fmt.Errorf("want %d messages, got %+v: %w", want, page.Items, err)
 		}
-		byCode = map[string][]client.Message{}
+		byCode = map[string][]messageapi.Message{}
 		for _, m := range page.Items {
 			byCode[m.Code] = append(byCode[m.Code], m)
 		}
@@ -175,9 +176,9 @@ func unresolvedMessages(t *testing.T, n *nodetest.Node, want int) map[string][]c
 	return byCode
 }
 
-func resend(t *testing.T, n *nodetest.Node, m client.Message, outcome string) {
+func resend(t *testing.T, n *nodetest.Node, m messageapi.Message, outcome string) {
 	t.Helper()
-	out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{m.ID}})
+	out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{m.ID}}))
 	if err != nil || len(out.Items) != 1 || out.Items[0].Outcome != outcome {
 		t.Fatalf("resend of %s: got %+v, %v; want %s", m.Code, out.Items, err, outcome)
 	}

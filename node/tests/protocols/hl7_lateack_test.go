@@ -11,6 +11,8 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // The service sends each message to two receivers, of which one rejects it after CA.
@@ -55,7 +57,7 @@ export const both = service({ name: "both.relay", handle(ctx, message: any) {
 		t.Errorf("the failed message is %+v", failed)
 	}
 	testkit.Eventually(t, "the status has a finding", func() bool {
-		status, err := n.API.Status(t.Context())
+		status, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		return err == nil && status.Health != nil && len(status.Health.Findings) > 0
 	})
 	repaired.Store(true)

@@ -13,12 +13,15 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/library/hl7"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 const relayTypeScript = `import { hl7, service, t } from "@signalbox/sdk";
@@ -162,8 +165,8 @@ func startRelay(t *testing.T, o nodetest.Options) (*nodetest.Node, *lab) {
 func startPythonRelay(t *testing.T) (*nodetest.Node, *lab) {
 	t.Helper()
 	n, l := startRelay(t, nodetest.Options{Settings: map[string]string{"python": testkit.Python(t)}})
-	pkg := client.NewPackage("py", map[string][]byte{"main.py": []byte(relayPython)})
-	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{pkg}}); err != nil {
+	pkg := api.NewPackage("py", map[string][]byte{"main.py": []byte(relayPython)})
+	if _, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{pkg}})); err != nil {
 		t.Fatal(err)
 	}
 	return n, l
@@ -263,9 +266,9 @@ func TestRejectedMessageIsShownAndResent(t *testing.T) {
 	n.Apply("kind: channel\nname: web\nspec: {method: POST, path: /hl7, body: hl7, service: ts.relay, messages: {keep: all, content: all, redact: [pid]}}")
 	n.Do("POST", "/hl7", framed(message)+"\x1a")
 	l.expect(t, message)
-	var listed []client.Message
+	var listed []messageapi.Message
 	testkit.Eventually(t, "the message is listed", func() bool {
-		page, _ := n.API.Messages(t.Context(), client.MessageQuery{Channel: "web"})
+		page, _ := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: "web"})
 		listed = page.Items
 		return len(listed) > 0
 	})
@@ -297,11 +300,11 @@ func TestCorrectionRetainsCharset(t *testing.T) {
 		p.send(framed(message))
 		p.expect("MSA|AE|")
 		ids := []string{unresolvedMessages(t, n, 1)["outgoing_failed"][0].ID}
-		out, err := n.API.Resend(t.Context(), client.Resend{IDs: ids, Edit: true, DryRun: true})
+		out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: ids, Edit: true, DryRun: true}))
 		if err != nil || out.Items[0].Editable == nil || !strings.Contains(out.Items[0].Editable.Text, "Müller") {
 			t.Fatalf("got %+v, %v", out, err)
 		}
-		out, err = n.API.Resend(t.Context(), client.Resend{IDs: ids, Input: new(strings.Replace(out.Items[0].Editable.Text, "wrong", "right", 1))})
+		out, err = n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: ids, Input: new(strings.Replace(out.Items[0].Editable.Text, "wrong", "right", 1))}))
 		if err != nil || out.Items[0].Outcome != "done" {
 			t.Fatalf("got %+v, %v", out, err)
 		}
@@ -310,9 +313,9 @@ func TestCorrectionRetainsCharset(t *testing.T) {
 	}
 }
 
-func viewOf(t *testing.T, n *nodetest.Node, m client.Message) string {
+func viewOf(t *testing.T, n *nodetest.Node, m messageapi.Message) string {
 	t.Helper()
-	content, err := n.API.MessageContent(t.Context(), m.ID)
+	content, err := n.API.Call(t.Context(), messageapi.GetMessageContent, wire.ID{ID: m.ID})
 	if err != nil || content.Input == nil {
 		t.Fatalf("got %+v, %v", content, err)
 	}

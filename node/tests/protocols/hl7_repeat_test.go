@@ -9,11 +9,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // An operator who resends the failed messages must not deliver one that its sender has repeated successfully.
@@ -32,8 +33,8 @@ func TestRepeatResolvesItsDeadLetter(t *testing.T) {
 	if left := unresolvedMessages(t, n, 1); len(left["ward.unknown"]) != 1 {
 		t.Errorf("got %+v; want the other message with that control ID", left)
 	}
-	page, err := n.API.Messages(t.Context(), client.MessageQuery{Channel: "adt"})
-	if err != nil || len(page.Items) != 2 || page.Items[0].State != api.MessageResolved {
+	page, err := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: "adt"})
+	if err != nil || len(page.Items) != 2 || page.Items[0].State != messageapi.MessageResolved {
 		t.Errorf("got %+v, %v; want a resolved and an unresolved message", page.Items, err)
 	}
 	w.await(t, "Broken")
@@ -66,7 +67,7 @@ func TestAnotherNodeKnowsADeliveredMessage(t *testing.T) {
 	t.Parallel()
 	first, w := startWard(t, nodetest.Options{})
 	p := dial(t, listen(t, first, "adt", "", "body: hl7, service: ward, nodes: "+first.Name))
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token)
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	w.repaired.Store(true)
 	p.send(admit("1", "Broken"))
 	p.expect("MSA|AA|1")
@@ -75,7 +76,7 @@ func TestAnotherNodeKnowsADeliveredMessage(t *testing.T) {
 	p.expect("MSA|AR|1")
 	unresolvedMessages(t, first, 1)
 	testkit.Succeeds(t, func() error { // until the new node knows the first
-		out, err := nodetest.NewClient(t, second.Control, second.CA, first.Token).Resend(t.Context(), client.Resend{Query: &client.MessageQuery{Unresolved: true}, DryRun: true})
+		out, err := nodetest.NewClient(t, second.Control, second.CA, first.Token).Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: &messageapi.MessageQuery{Unresolved: true}, DryRun: true}))
 		if err != nil || len(out.Items) != 1 {
 			return fmt.Errorf("got %+v: %w", out, err)
 		}
@@ -95,15 +96,15 @@ func wantResendOnlyByID(t *testing.T, n *nodetest.Node, w *ward) {
 	}
 	w.repaired.Store(true)
 	for _, step := range []struct {
-		request client.Resend
+		request messageapi.Resend
 		outcome string
 	}{
-		{client.Resend{Query: &client.MessageQuery{Unresolved: true}}, "skipped"},
-		{client.Resend{IDs: []string{id}, SkipResolved: true}, "skipped"},
-		{client.Resend{IDs: []string{id}, DryRun: true}, "waiting"},
-		{client.Resend{IDs: []string{id}}, "done"},
+		{messageapi.Resend{Query: &messageapi.MessageQuery{Unresolved: true}}, "skipped"},
+		{messageapi.Resend{IDs: []string{id}, SkipResolved: true}, "skipped"},
+		{messageapi.Resend{IDs: []string{id}, DryRun: true}, "waiting"},
+		{messageapi.Resend{IDs: []string{id}}, "done"},
 	} {
-		out, err := n.API.Resend(t.Context(), step.request)
+		out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(step.request))
 		if err != nil || len(out.Items) != 1 {
 			t.Fatalf("%+v: got %+v, %v", step.request, out, err)
 		}
@@ -139,14 +140,14 @@ func TestResendWarnsAfterLostSuccesses(t *testing.T) {
 			t.Fatal(err)
 		}
 		n, _ = startWard(t, o)
-		out, err := n.API.Resend(t.Context(), client.Resend{Query: &client.MessageQuery{Unresolved: true}, DryRun: true})
+		out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: &messageapi.MessageQuery{Unresolved: true}, DryRun: true}))
 		if err != nil || len(out.Items) != 1 {
 			t.Fatalf("%s: got %+v, %v", step.name, out, err)
 		}
 		if r := out.Items[0]; (r.Outcome == "skipped") != step.warns || strings.Contains(r.Error, "may have been delivered") != step.warns {
 			t.Errorf("%s: got %+v; want the filter to skip it: %t", step.name, r, step.warns)
 		}
-		out = kittest.Must(n.API.Resend(t.Context(), client.Resend{IDs: []string{out.Items[0].ID}, DryRun: true}))(t)
+		out = kittest.Must(n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{out.Items[0].ID}, DryRun: true})))(t)
 		if r := out.Items[0]; r.Outcome != "waiting" || r.MayRepeat != step.warns || strings.Contains(r.Warning, "may have been delivered") != step.warns {
 			t.Errorf("%s: got %+v; want a warning: %t", step.name, r, step.warns)
 		}

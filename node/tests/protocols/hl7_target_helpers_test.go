@@ -14,11 +14,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	builder "signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // Replies of a [byteReceiver] that are not an acknowledgement code.
@@ -130,7 +131,7 @@ func saveIntegration(t *testing.T, n *nodetest.Node, text string) {
 	t.Helper()
 	m, err := builder.Parse([]byte(text))
 	kittest.Check(t, err)
-	kittest.Check(t, n.API.EditIntegration(t.Context(), "save", integrationapi.SaveRequest{Model: m}, &integrationapi.Saved{}))
+	kittest.Check(t, n.API.Do(t.Context(), integrationapi.SaveIntegration, wire.WithBody(integrationapi.SaveRequest{Model: m})))
 }
 
 // saveRelay saves an integration with an HL7 source, and returns its address. settings continue its channel.
@@ -167,7 +168,7 @@ func expectOutputFile(t *testing.T, n *nodetest.Node, name, want string) {
 func mllpFrame(message string) string { return "\x0b" + message + "\x1c\r" }
 
 // onlyUnresolved waits until exactly one message is unresolved.
-func onlyUnresolved(t *testing.T, n *nodetest.Node) (only client.Message) {
+func onlyUnresolved(t *testing.T, n *nodetest.Node) (only messageapi.Message) {
 	t.Helper()
 	for _, messages := range unresolvedMessages(t, n, 1) {
 		only = messages[0]

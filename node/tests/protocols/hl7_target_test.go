@@ -10,11 +10,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	builder "signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/node/wire/todoapi"
 )
 
@@ -90,11 +92,11 @@ func TestHL7TargetFiles(t *testing.T) {
 	resend(t, n, onlyUnresolved(t, n), "refused")
 	lab.expect(second(patched[0]))
 	rejected := onlyUnresolved(t, n)
-	out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{rejected.ID}, DryRun: true, Edit: true})
+	out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{rejected.ID}, DryRun: true, Edit: true}))
 	kittest.Check(t, err)
 	input := strings.Replace(out.Items[0].Editable.Text, `"HIS"`, `"KIS"`, 1)
 	input = strings.Replace(input, "{", `{"$targets": {"one": "skip"},`, 1)
-	out, err = n.API.Resend(t.Context(), client.Resend{IDs: []string{rejected.ID}, Input: &input})
+	out, err = n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{rejected.ID}, Input: &input}))
 	if err != nil || out.Items[0].Outcome != "done" {
 		t.Fatalf("correction %s: %+v, %v", input, out, err)
 	}
@@ -119,13 +121,13 @@ func TestHL7TargetFromRows(t *testing.T) {
 }
 
 // unknownHL7 waits for the only unknown outcome, which must have this subject.
-func unknownHL7(t *testing.T, n *nodetest.Node, subject string) (decision client.OnceDecision) {
+func unknownHL7(t *testing.T, n *nodetest.Node, subject string) (decision outcomeapi.OnceDecision) {
 	t.Helper()
 	testkit.Succeeds(t, func() error {
-		list, err := client.Call(t.Context(), n.API, todoapi.ListTodoWithContent, struct{}{})
+		list, err := n.API.Call(t.Context(), todoapi.ListTodoWithContent, struct{}{})
 		for _, item := range list.Items {
 			if o := item.Outcomes; len(o) == 1 && o[0].Kind == "hl7" && o[0].Subject == subject {
-				decision = client.OnceDecision{Key: o[0].Key, Version: o[0].Version}
+				decision = outcomeapi.OnceDecision{Key: o[0].Key, Version: o[0].Version}
 				return nil
 			}
 		}
@@ -150,7 +152,7 @@ func TestHL7TargetWaitsForOperator(t *testing.T) {
 
 	first := send("1", "AR", replyHangUp) // AR is a known outcome
 	decision := unknownHL7(t, n, "ADT^A01 1")
-	_, err := n.API.SettleOnce(t.Context(), decision)
+	_, err := n.API.Call(t.Context(), outcomeapi.SettleOnce, wire.WithBody(decision))
 	kittest.Check(t, err)
 	unresolvedMessages(t, n, 0)
 	lab.expect(first, first)
@@ -158,7 +160,7 @@ func TestHL7TargetWaitsForOperator(t *testing.T) {
 	second := send("2", replyOtherID)
 	decision = unknownHL7(t, n, "ADT^A01 2")
 	lab.expect(second)
-	_, err = n.API.ReleaseOnce(t.Context(), decision)
+	_, err = n.API.Call(t.Context(), outcomeapi.ReleaseOnce, wire.WithBody(decision))
 	kittest.Check(t, err)
 	unresolvedMessages(t, n, 0)
 	lab.expect(second)
@@ -173,7 +175,7 @@ func TestHL7TargetPreviewAndPython(t *testing.T) {
 	kittest.Check(t, err)
 	var preview integrationapi.Preview
 	sample := &integrationapi.Sample{Content: []byte("MSH|^~\\&|||||||ADT^A01|1\nPID|1||||Doe^John\nNK1|1\n")}
-	kittest.Check(t, n.API.EditIntegration(t.Context(), "preview", integrationapi.PreviewRequest{Model: m, Sample: sample}, &preview))
+	preview = kittest.Must(n.API.Call(t.Context(), integrationapi.PreviewIntegration, wire.WithBody(integrationapi.PreviewRequest{Model: m, Sample: sample})))(t)
 	const want = `"title":"ADT^A01 1","changes":[{"field":"PID-5","before":"Doe^John","after":"A\\F\\B^John"}],"dropped":["NK1"]`
 	if got := kittest.JSON(t, preview.Data); !strings.Contains(got, want) {
 		t.Errorf("got %s, %s; want %s", got, preview.Error, want)

@@ -10,9 +10,10 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 // newSlowReceiver processes only the first message of each connection. A control ID that starts with a code gets that reply.
@@ -84,7 +85,7 @@ func TestPruneRetainsBacklogOfTarget(t *testing.T) {
 	}
 
 	const other = "{kind: channel, name: other, spec: {method: GET, path: /other, service: import.run}}"
-	_, err := n.API.Apply(t.Context(), api.ApplyRequest{Documents: []api.Document{{Name: "a.yaml", Text: other}}, Prune: true})
+	_, err := n.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "a.yaml", Text: other}}, Prune: true}))
 	if err == nil || !strings.Contains(err.Error(), "would orphan") {
 		t.Errorf("got %v, want a rejection that names the backlog", err)
 	}

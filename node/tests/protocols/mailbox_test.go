@@ -10,14 +10,23 @@ import (
 	"signalbox.internal/build/ownnet"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/node/wire/consentapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/keyapi"
 	"signalbox.internal/node/wire/mailboxapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -38,7 +47,7 @@ func newMailboxSite(t *testing.T) *mailboxSite {
 	server, submission := testservers.DovecotWithOAuth(t, s.provider, s.relay.Port)
 	s.inbox = mailtest.Mailbox{Server: server, User: "ann@example.com"}
 	s.first = nodetest.Start(t, nodetest.Options{Log: s.log, Settings: map[string]string{"odb": "replicated", "network": "bench"}})
-	s.next = nodetest.Join(t, "next", s.first.JoinToken(client.CreateJoinToken{}).Token)
+	s.next = nodetest.Join(t, "next", s.first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	kittest.AwaitMembers(t, s.first, s.next)
 	s.input = mailboxapi.Mailbox{
 		Provider: mailboxapi.Microsoft, Name: "office", Address: s.inbox.User, ClientID: s.provider.User, ClientSecret: s.provider.Password, Send: true, Receive: true,
@@ -50,7 +59,7 @@ func newMailboxSite(t *testing.T) *mailboxSite {
 
 func (s *mailboxSite) connect(in mailboxapi.Mailbox, want string) {
 	s.t.Helper()
-	got, err := client.Call(s.t.Context(), s.first.API, mailboxapi.ConnectMailbox, wire.Body[mailboxapi.Mailbox]{Body: in})
+	got, err := s.first.API.Call(s.t.Context(), mailboxapi.ConnectMailbox, wire.WithBody(in))
 	if err != nil || got.State != want {
 		s.t.Fatalf("got %+v, %v; want the state %s", got, err, want)
 	}
@@ -98,10 +107,10 @@ func TestMailboxWithOAuth(t *testing.T) {
 	s.awaitMail(1)
 
 	ctx := t.Context()
-	security := kittest.Must(s.first.API.Definition(ctx, "security", "office"))(t)
-	kittest.Must(s.first.API.RenameDefinition(ctx, security, client.RenameDefinition{Name: "renamed"}))(t)
-	kittest.Must(s.first.API.RotateKeys(ctx, client.RotateKeys{}))(t)
-	kittest.Must(s.first.API.TestNotifier(ctx, "ops"))(t)
+	security := kittest.Must(s.first.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "security", Name: "office"}))(t)
+	kittest.Must(s.first.API.RenameDefinition(ctx, security, definitionapi.RenameDefinition{Name: "renamed"}))(t)
+	kittest.Must(s.first.API.Call(ctx, keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{})))(t)
+	kittest.Must(s.first.API.Call(ctx, alertapi.TestNotifier, wire.Name{Name: "ops"}))(t)
 	s.awaitMail(2)
 
 	s.revokeAndRenew()
@@ -120,18 +129,18 @@ func (s *mailboxSite) setUp() {
 	wrong.ClientSecret = "mistyped-s3cret"
 	s.connect(wrong, mailboxapi.SignInRequired)
 	err := s.signIn("office", "ann")
-	if problem, ok := errors.AsType[*client.Problem](err); !ok || !problem.Diagnosis.Is(base.CauseOAuthClientRejected) {
+	if problem, ok := errors.AsType[*api.Problem](err); !ok || !problem.Diagnosis.Is(base.CauseOAuthClientRejected) {
 		t.Fatalf("with a wrong client secret: %v", err)
 	}
 	s.connect(s.input, mailboxapi.SignInRequired)
 	kittest.Check(t, s.signIn("office", "bob"))
 	s.connect(s.input, mailboxapi.TestFailed)
-	_, err = s.first.API.Definition(t.Context(), "outgoing", "office-smtp")
+	_, err = s.first.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: "office-smtp"})
 	kittest.WantProblem(t, err, http.StatusNotFound, "office-smtp")
 	kittest.Check(t, s.signIn("office", "ann"))
 	s.connect(s.input, mailboxapi.Saved)
 	s.connect(s.input, mailboxapi.Saved) // as after a lost response
-	_, err = client.Call(t.Context(), s.first.API, mailboxapi.ConnectMailbox, wire.Body[mailboxapi.Mailbox]{Body: wrong})
+	_, err = s.first.API.Call(t.Context(), mailboxapi.ConnectMailbox, wire.WithBody(wrong))
 	kittest.WantProblem(t, err, http.StatusConflict, "already exists")
 }
 
@@ -139,11 +148,11 @@ func (s *mailboxSite) setUp() {
 func (s *mailboxSite) revokeAndRenew() {
 	t := s.t
 	s.provider.RevokeGrants()
-	kittest.Must(s.first.API.TestNotifier(t.Context(), "ops"))(t)
+	kittest.Must(s.first.API.Call(t.Context(), alertapi.TestNotifier, wire.Name{Name: "ops"}))(t)
 	kittest.Check(t, s.inbox.Append("INBOX", []byte("Subject: second\r\n\r\n2")))
-	kittest.Must(s.next.API.Ping(t.Context(), "office-smtp"))(t)
+	kittest.Must(s.next.API.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "office-smtp"}))(t)
 	nodetest.Eventually(t, func() error {
-		health := kittest.Must(s.first.API.Status(t.Context()))(t).Health
+		health := kittest.Must(s.first.API.Call(t.Context(), statusapi.GetStatus, wire.None{}))(t).Health
 		for _, f := range health.Findings {
 			if f.Cause.Is(base.CauseConsentRevoked) && f.Cause.Params["security"] == "renamed" && f.Name == "office-smtp" {
 				return nil
@@ -159,16 +168,16 @@ func (s *mailboxSite) revokeAndRenew() {
 
 func (s *mailboxSite) wantRolesAndAudit() {
 	t := s.t
-	kittest.Must(s.first.API.CreateAccount(t.Context(), client.CreateAccount{Name: "olga", Role: odb.Operator}))(t)
-	token := kittest.Must(s.first.API.CreateToken(t.Context(), client.CreateToken{Account: "olga", NoExpiry: true}))(t)
+	kittest.Must(s.first.API.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: "olga", Role: odb.Operator})))(t)
+	token := kittest.Must(s.first.API.Call(t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: "olga", NoExpiry: true})))(t)
 	operator := nodetest.NewClient(t, s.first.Control, s.first.CA, token.Secret)
 	kittest.WantProblem(t, operator.ConsentWithBrowser(t.Context(), "renamed", nil), http.StatusForbidden, "developer")
-	if consent, err := client.Call(t.Context(), operator, consentapi.ShowConsent, wire.Name{Name: "renamed"}); err != nil || !consent.Valid {
+	if consent, err := operator.Call(t.Context(), consentapi.ShowConsent, wire.Name{Name: "renamed"}); err != nil || !consent.Valid {
 		t.Errorf("got %+v, %v; want a valid sign-in", consent, err)
 	}
 	var audit string
 	testkit.Eventually(t, "the sign-in is audited", func() bool {
-		audit = kittest.JSON(t, kittest.Must(s.first.API.Audit(t.Context(), client.AuditQuery{Action: "finishConsent"}))(t))
+		audit = kittest.JSON(t, kittest.Must(s.first.API.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Action: "finishConsent"}))(t))
 		return strings.Contains(audit, "security/renamed")
 	})
 	kittest.WantNoText(t, audit+s.log.String(), "s3cret", "code=")
@@ -179,7 +188,7 @@ func TestWarningsAboutMailProviders(t *testing.T) {
 	n := nodetest.Start(t, nodetest.Options{})
 	plan := func(more string) string {
 		text := `{kind: outgoing, name: box, spec: {type: imap, username: a, enabled: false, ` + more
-		planned := kittest.Must(n.API.Plan(t.Context(), client.PlanRequest{Documents: []client.Document{{Name: "a.yaml", Text: text}}}))(t)
+		planned := kittest.Must(n.API.Call(t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: []projectapi.Document{{Name: "a.yaml", Text: text}}})))(t)
 		return strings.Join(planned.Warnings, "\n")
 	}
 	kittest.WantNoText(t, plan("host: outlook.office365.com}}"), "ping_every")

@@ -15,10 +15,13 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector/sourcetest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 const mqttServices = `import { service } from "@signalbox/sdk";
@@ -68,8 +71,8 @@ func (s *mqttSite) wait(token paho.Token) {
 func (s *mqttSite) subscribe(settings string) {
 	s.t.Helper()
 	s.define(settings)
-	s.awaitStatus(func(c api.ChannelSummary) bool {
-		return c.State == api.ChannelUp && c.Buffered != strings.Contains(settings, "memory")
+	s.awaitStatus(func(c channelapi.ChannelSummary) bool {
+		return c.State == channelapi.ChannelUp && c.Buffered != strings.Contains(settings, "memory")
 	})
 }
 
@@ -78,11 +81,11 @@ func (s *mqttSite) define(settings string) {
 	s.admin.Apply(`{kind: channel, name: sensors, spec: {transport: mqtt, connection: broker, mqtt: {topics: ["plant/#"]}, body: json, ` + settings + `}}`)
 }
 
-func (s *mqttSite) awaitStatus(holds func(api.ChannelSummary) bool) {
+func (s *mqttSite) awaitStatus(holds func(channelapi.ChannelSummary) bool) {
 	s.t.Helper()
 	testkit.Succeeds(s.t, func() error {
-		all, err := s.admin.API.Consumers(s.t.Context())
-		if slices.ContainsFunc(all.Channels, func(c api.ChannelSummary) bool { return c.Transport == "mqtt" && holds(c) }) {
+		all, err := s.admin.API.Call(s.t.Context(), channelapi.ListConsumers, wire.None{})
+		if slices.ContainsFunc(all.Channels, func(c channelapi.ChannelSummary) bool { return c.Transport == "mqtt" && holds(c) }) {
 			return nil
 		}
 		return fmt.Errorf("got %+v: %w", all.Channels, err)
@@ -92,7 +95,7 @@ func (s *mqttSite) awaitStatus(holds func(api.ChannelSummary) bool) {
 // awaitBuffered waits until the buffers hold a number of messages.
 func (s *mqttSite) awaitBuffered(count int) {
 	s.t.Helper()
-	s.awaitStatus(func(c api.ChannelSummary) bool {
+	s.awaitStatus(func(c channelapi.ChannelSummary) bool {
 		return c.Buffered && c.Backlog != nil && c.Backlog.Messages == int64(count)
 	})
 }
@@ -119,7 +122,7 @@ func (s *mqttSite) awaitNumbers(repeats int) {
 			if len(got) > before {
 				return nil
 			}
-			all, err := s.admin.API.Consumers(s.t.Context())
+			all, err := s.admin.API.Call(s.t.Context(), channelapi.ListConsumers, wire.None{})
 			text, _ := json.Marshal(all)
 			return fmt.Errorf("the receiver has %d of %d readings; the channels are %s: %w", before, s.sent, text, err)
 		})
@@ -173,9 +176,9 @@ func TestMQTTBufferIsTurnedOnAndOff(t *testing.T) {
 	s.publish(10)
 	s.awaitBuffered(140)
 	s.uplink.Start()
-	s.awaitStatus(func(c api.ChannelSummary) bool {
+	s.awaitStatus(func(c channelapi.ChannelSummary) bool {
 		s.publish(1)
-		return !c.Buffered && c.State == api.ChannelUp
+		return !c.Buffered && c.State == channelapi.ChannelUp
 	})
 	s.publish(1)
 	s.awaitNumbers(0)
@@ -191,12 +194,12 @@ func TestFullMQTTBufferRaisesAnAlert(t *testing.T) {
 	s.subscribe("service: record, attempts: 1, pause_after: 1, readings: {max_size: 1KiB}")
 	s.publish(15)
 	dead := unresolved(t, n, 1)[0]
-	if f := s.awaitFinding(api.ConditionReadingsDegraded, "buffer is full"); !f.Cause.Is(base.CauseBufferFull) || f.NoAlert {
+	if f := s.awaitFinding(healthapi.ConditionReadingsDegraded, "buffer is full"); !f.Cause.Is(base.CauseBufferFull) || f.NoAlert {
 		t.Errorf("got %+v, want an alert with the cause buffer_full", f)
 	}
-	d, err := n.API.Definition(t.Context(), "channel", "sensors")
+	d, err := n.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "sensors"})
 	s.must(nil, err)
-	s.must(n.API.RenameDefinition(t.Context(), d, client.RenameDefinition{Name: "renamed"}))
+	s.must(n.API.RenameDefinition(t.Context(), d, definitionapi.RenameDefinition{Name: "renamed"}))
 	r.failing.Store(false)
 	resend(t, n, dead, "done")
 	got := r.await(t, `{"n":15}`)
@@ -226,7 +229,7 @@ export const accept = service({ name: "other.accept", handle(ctx, input: any) { 
 	s.admin.Apply(`{kind: channel, name: unbuffered, spec: {transport: mqtt, connection: broker, mqtt: {topics: ["plant/#"]}, service: other.accept, readings: {buffer: memory}, nodes: ` + boxes[0].Name + `}}`)
 	s.publish(1)
 	s.awaitNumbers(0)
-	s.awaitStatus(func(c api.ChannelSummary) bool { return c.Channel == "unbuffered" && !c.LastMessage.IsZero() })
+	s.awaitStatus(func(c channelapi.ChannelSummary) bool { return c.Channel == "unbuffered" && !c.LastMessage.IsZero() })
 
 	boxes[1].Freeze()
 	boxes[2].Freeze()
@@ -242,7 +245,7 @@ export const accept = service({ name: "other.accept", handle(ctx, input: any) { 
 	s.admin.API = boxes[1].API
 	s.awaitNumbers(perSecond) // the batch that was being published at the kill
 
-	gap := s.awaitFinding(api.ConditionReadingsLost, "stayed full")
+	gap := s.awaitFinding(healthapi.ConditionReadingsLost, "stayed full")
 	if gap.Name != "unbuffered" || !gap.Cause.Is(base.CausePossibleGap) || gap.Since.Sub(lost).Abs() > 15*time.Second {
 		t.Errorf("got %+v, want a possible gap of the unbuffered channel from %s", gap, lost)
 	}

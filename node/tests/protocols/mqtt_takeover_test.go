@@ -7,8 +7,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 const mqttOnDisk = "service: plant.send, readings: {buffer: disk}"
@@ -16,9 +17,9 @@ const mqttOnDisk = "service: plant.send, readings: {buffer: disk}"
 // consumingBox waits until one node consumes the channel and the others stand by, and returns that node.
 func (s *mqttSite) consumingBox(boxes []*nodetest.Box) (consumer *nodetest.Box) {
 	s.t.Helper()
-	s.awaitStatus(func(c api.ChannelSummary) bool {
-		up := slices.DeleteFunc(slices.Clone(c.Nodes), func(n api.ChannelStatus) bool { return n.State == api.ChannelStandby })
-		if len(c.Nodes) != len(boxes) || len(up) != 1 || up[0].State != api.ChannelUp {
+	s.awaitStatus(func(c channelapi.ChannelSummary) bool {
+		up := slices.DeleteFunc(slices.Clone(c.Nodes), func(n channelapi.ChannelStatus) bool { return n.State == channelapi.ChannelStandby })
+		if len(c.Nodes) != len(boxes) || len(up) != 1 || up[0].State != channelapi.ChannelUp {
 			return false
 		}
 		consumer = boxes[slices.IndexFunc(boxes, func(b *nodetest.Box) bool { return b.Name == up[0].Node })]
@@ -70,13 +71,13 @@ func TestMQTTBacklogStaysInOrderAcrossChanges(t *testing.T) {
 	} {
 		changed := time.Now()
 		s.define(settings)
-		s.awaitStatus(func(c api.ChannelSummary) bool {
-			return !slices.ContainsFunc(c.Nodes, func(n api.ChannelStatus) bool { return n.Since.Before(changed) })
+		s.awaitStatus(func(c channelapi.ChannelSummary) bool {
+			return !slices.ContainsFunc(c.Nodes, func(n channelapi.ChannelStatus) bool { return n.Since.Before(changed) })
 		})
 		s.publish(2)
 		testkit.Succeeds(t, func() error {
-			all, err := s.admin.API.Consumers(t.Context())
-			if err != nil || slices.ContainsFunc(all.Channels, func(c api.ChannelSummary) bool { return s.hasAllOn(c, consumer.Name) }) {
+			all, err := s.admin.API.Call(t.Context(), channelapi.ListConsumers, wire.None{})
+			if err != nil || slices.ContainsFunc(all.Channels, func(c channelapi.ChannelSummary) bool { return s.hasAllOn(c, consumer.Name) }) {
 				return err
 			}
 			return fmt.Errorf("after %q, the messages are not all on %s: %+v", settings, consumer.Name, all.Channels)
@@ -87,8 +88,8 @@ func TestMQTTBacklogStaysInOrderAcrossChanges(t *testing.T) {
 }
 
 // hasAllOn reports whether all published messages wait in one node's buffer.
-func (s *mqttSite) hasAllOn(c api.ChannelSummary, node string) bool {
-	return slices.ContainsFunc(c.Nodes, func(n api.ChannelStatus) bool {
+func (s *mqttSite) hasAllOn(c channelapi.ChannelSummary, node string) bool {
+	return slices.ContainsFunc(c.Nodes, func(n channelapi.ChannelStatus) bool {
 		return n.Node == node && n.Backlog != nil && n.Backlog.Messages == int64(s.sent-1)
 	})
 }

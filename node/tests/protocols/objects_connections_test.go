@@ -13,9 +13,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func TestConnectionTestNamesTheFailingStep(t *testing.T) {
@@ -47,13 +51,13 @@ func TestConnectionTestNamesTheFailingStep(t *testing.T) {
 		"no security":  {fmt.Sprintf(`{"url":%q,"security":"absent",%s}`, url, allow), "settings", "absent"},
 		"outside root": {fmt.Sprintf(`{"type":"folder","folder":{"root":%q}}`, t.TempDir()), "settings", "file_roots"},
 	} {
-		got, err := n.API.TestConnection(t.Context(), client.TestConnection{Name: "partner", Spec: json.RawMessage(tc.spec)})
+		got, err := n.API.Call(t.Context(), connectionapi.TestConnectionOp, wire.WithBody(connectionapi.TestConnection{Name: "partner", Spec: json.RawMessage(tc.spec)}))
 		if err != nil || got.OK != (tc.step == "") || got.Step != tc.step || !strings.Contains(got.Error+got.Note, tc.text) {
 			t.Errorf("%s: got %+v, %v; want step %q and %q", name, got, err, tc.step, tc.text)
 		}
 	}
 	nodetest.Eventually(t, func() error {
-		audit, err := n.API.Audit(t.Context(), client.AuditQuery{Action: "testConnection"})
+		audit, err := n.API.Call(t.Context(), auditapi.ListAudit, auditapi.ListAuditInput{Action: "testConnection"})
 		if text := fmt.Sprint(audit); err != nil || !strings.Contains(text, "outgoing/partner") || !strings.Contains(text, host+":"+port) || strings.Contains(text+log.String(), "hunter2") {
 			return fmt.Errorf("audit log: %s, %w; want the connection and its target, without secrets", text, err)
 		}
@@ -65,7 +69,7 @@ func TestConnectionTestLeavesNothingBehind(t *testing.T) {
 	t.Parallel()
 	n := nodetest.Start(t, nodetest.Options{})
 	n.Apply(`{kind: outgoing, name: db, spec: {type: sql, driver: sqlite, database: saved.db, ping_every: 0s, init: ["create table if not exists t (n int)"]}}`)
-	_, err := n.API.Ping(t.Context(), "db")
+	_, err := n.API.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "db"})
 	kittest.Check(t, err)
 	find := func(part string) (found []string) {
 		_ = filepath.WalkDir(n.Dir, func(path string, d fs.DirEntry, err error) error {
@@ -83,12 +87,12 @@ func TestConnectionTestLeavesNothingBehind(t *testing.T) {
 		`{"type":"sql","driver":"sqlite","database":"text.db"}`:                      "not a database",
 		`{"type":"folder","folder":{"root":"unsaved"}}`:                              "does not exist yet",
 	} {
-		got, err := n.API.TestConnection(t.Context(), client.TestConnection{Name: "db", Spec: json.RawMessage(spec)})
+		got, err := n.API.Call(t.Context(), connectionapi.TestConnectionOp, wire.WithBody(connectionapi.TestConnection{Name: "db", Spec: json.RawMessage(spec)}))
 		if err != nil || got.OK == strings.Contains(spec, "text.db") || !strings.Contains(got.Note+got.Error, want) {
 			t.Errorf("%s: got %+v, %v; want %q", spec, got, err, want)
 		}
 	}
-	connections, err := n.API.Connections(t.Context())
+	connections, err := n.API.List(t.Context(), statusapi.ListConnections, statusapi.ListConnectionsInput{})
 	if left := slices.Concat(find("unsaved"), find("text.db-")); err != nil || len(left) > 0 || len(connections) != 1 || connections[0].State != "up" || connections[0].Error != "" {
 		t.Errorf("the tests left the files %q and the connections %+v, %v", left, connections, err)
 	}
@@ -100,17 +104,17 @@ func TestConnectionTestUsesStoredSecretsLikeASave(t *testing.T) {
 	var sent atomic.Value
 	url := kittest.Serve(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { sent.Store(r.Header.Get("X-Api-Key")) }))
 	n.Apply(fmt.Sprintf(`{kind: outgoing, name: partner, spec: {url: %q, allow: [127.0.0.1], ping_every: 0s, headers: {X-Api-Key: hunter2}}}`, url))
-	stored, err := n.API.Definition(t.Context(), "outgoing", "partner")
+	stored, err := n.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: "partner"})
 	kittest.Check(t, err)
-	if got, err := n.API.TestConnection(t.Context(), client.TestConnection{Name: "partner", Spec: stored.Spec}); err != nil || !got.OK || sent.Load() != "hunter2" {
+	if got, err := n.API.Call(t.Context(), connectionapi.TestConnectionOp, wire.WithBody(connectionapi.TestConnection{Name: "partner", Spec: stored.Spec})); err != nil || !got.OK || sent.Load() != "hunter2" {
 		t.Errorf("got %+v, %v, and the server received %q", got, err, sent.Load())
 	}
-	for name, in := range map[string]client.TestConnection{
+	for name, in := range map[string]connectionapi.TestConnection{
 		"another name":  {Name: "copy", Spec: stored.Spec},
 		"no name":       {Spec: stored.Spec},
 		"another field": {Name: "partner", Spec: json.RawMessage(strings.Replace(string(stored.Spec), "X-Api-Key", "X-Token", 1))},
 	} {
-		if got, err := n.API.TestConnection(t.Context(), in); err == nil || !strings.Contains(err.Error(), "encrypted for another definition") {
+		if got, err := n.API.Call(t.Context(), connectionapi.TestConnectionOp, wire.WithBody(in)); err == nil || !strings.Contains(err.Error(), "encrypted for another definition") {
 			t.Errorf("%s: got %+v, %v; want the error of a save", name, got, err)
 		}
 	}

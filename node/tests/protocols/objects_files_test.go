@@ -16,10 +16,14 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector/sourcetest"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func importer(body string) string {
@@ -45,14 +49,14 @@ func writer(t *testing.T, dir string) func(names ...string) {
 }
 
 // awaitFiles waits until the channel lists exactly these entries of the form "NAME STATE".
-func awaitFiles(t *testing.T, n *nodetest.Node, want ...string) (files client.ChannelFiles) {
+func awaitFiles(t *testing.T, n *nodetest.Node, want ...string) (files base.ChannelFiles) {
 	t.Helper()
 	nodetest.Eventually(t, func() (err error) {
-		files, err = n.API.ChannelFiles(t.Context(), "orders", "", 0)
+		files, err = n.API.Call(t.Context(), channelapi.ListChannelFiles, channelapi.ListChannelFilesInput{Name: "orders"})
 		var got []string
 		for _, f := range slices.Concat(files.Failed.Items, files.Processing.Items, files.Waiting.Items) {
 			got = append(got, f.Name+" "+f.State)
-			if f.State == client.FileFailed && !strings.Contains(f.Error, "unknown article") {
+			if f.State == base.FileFailed && !strings.Contains(f.Error, "unknown article") {
 				return fmt.Errorf("%s has the error %q; want the service's", f.Name, f.Error)
 			}
 		}
@@ -65,13 +69,13 @@ func awaitFiles(t *testing.T, n *nodetest.Node, want ...string) (files client.Ch
 	return files
 }
 
-func failedFile(files client.ChannelFiles, name string) client.ChannelFile {
-	return files.Failed.Items[slices.IndexFunc(files.Failed.Items, func(f client.ChannelFile) bool { return f.Name == name })]
+func failedFile(files base.ChannelFiles, name string) base.ChannelFile {
+	return files.Failed.Items[slices.IndexFunc(files.Failed.Items, func(f base.ChannelFile) bool { return f.Name == name })]
 }
 
-func retry(t *testing.T, n *nodetest.Node, f client.ChannelFile, want string) {
+func retry(t *testing.T, n *nodetest.Node, f base.ChannelFile, want string) {
 	t.Helper()
-	if got, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{f.CID}, Key: rand.Text(), SkipResolved: true}); err != nil || len(got.Items) != 1 || got.Items[0].Outcome != want {
+	if got, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{f.CID}, Key: rand.Text(), SkipResolved: true})); err != nil || len(got.Items) != 1 || got.Items[0].Outcome != want {
 		t.Fatalf("retry %s: got %+v, %v; want %s", f.Name, got.Items, err, want)
 	}
 }
@@ -90,7 +94,7 @@ func resolveFiles(t *testing.T, n *nodetest.Node, put func(...string)) {
 	files := awaitFiles(t, n, before...)
 	n.Deploy("load", importer(fixed))
 	retry(t, n, failedFile(files, "a.json"), "done")
-	if got, err := n.API.Discard(t.Context(), client.Discard{IDs: []string{failedFile(files, "b.json").CID}}); err != nil || got.Items[0].Outcome != client.ResolvedByDiscard {
+	if got, err := n.API.Call(t.Context(), messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{IDs: []string{failedFile(files, "b.json").CID}})); err != nil || got.Items[0].Outcome != messageapi.ResolvedByDiscard {
 		t.Fatalf("discard: got %+v, %v", got.Items, err)
 	}
 	awaitFiles(t, n, "c.json needs_marker")
@@ -154,16 +158,16 @@ func TestFilesAndLastMessagesOfAnotherNode(t *testing.T) {
 	first := nodetest.Start(t, nodetest.Options{Settings: settings})
 	first.Deploy("load", importer(broken))
 	first.Apply(inbox("type: folder", withMarkers) + "\n---\n{kind: channel, name: echo, spec: {path: /echo, service: signalbox.echo}}")
-	second := nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{Uses: 1}).Token, settings)
+	second := nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{Uses: 1}).Token, settings)
 	resolveFiles(t, first, writer(t, filepath.Join(second.Dir, "files")))
 	if got := awaitFiles(t, first, "c.json needs_marker").Waiting.Items[0].Node; got != "second" {
 		t.Errorf("the waiting file is on %q, want second", got)
 	}
 
-	before, err := first.API.LastMessages(t.Context())
+	before, err := first.API.Call(t.Context(), channelapi.GetLastMessages, wire.None{})
 	kittest.Check(t, err)
 	second.Do("GET", "/echo", "")
-	after, err := first.API.LastMessages(t.Context())
+	after, err := first.API.Call(t.Context(), channelapi.GetLastMessages, wire.None{})
 	kittest.Check(t, err)
 	if before.Channels["orders"].IsZero() || !before.Channels["echo"].IsZero() || after.Channels["echo"].IsZero() {
 		t.Errorf("last messages before the request: %v, after it: %v", before.Channels, after.Channels)
@@ -174,7 +178,7 @@ func TestFilesAndLastMessagesOfAnotherNode(t *testing.T) {
 	if got := awaitFiles(t, first, "d.json needs_marker").Waiting.Items[0].Node; got != "" {
 		t.Errorf("a file in a shared folder is attributed to %q", got)
 	}
-	if _, err := first.API.ChannelFiles(t.Context(), "echo", "", 0); err == nil || !strings.Contains(err.Error(), "only file channels") {
+	if _, err := first.API.Call(t.Context(), channelapi.ListChannelFiles, channelapi.ListChannelFilesInput{Name: "echo"}); err == nil || !strings.Contains(err.Error(), "only file channels") {
 		t.Errorf("files of an HTTP channel: %v", err)
 	}
 }
@@ -194,12 +198,12 @@ func TestManyFiles(t *testing.T) {
 	n.Deploy("load", importer(fixed))
 	n.Apply(inbox("type: folder", `every: 1h, done_file: "{name}.ok"`))
 	start := time.Now()
-	files, err := n.API.ChannelFiles(t.Context(), "orders", "", 10)
+	files, err := n.API.Call(t.Context(), channelapi.ListChannelFiles, channelapi.ListChannelFilesInput{Name: "orders", Limit: 10})
 	testkit.Within(t, "list the files", time.Since(start), 5*time.Second)
 	if err != nil || len(files.Waiting.Items) != 10 || files.Waiting.Total != count {
 		t.Errorf("got %d of %d, %v, %v; want 10 of %d", len(files.Waiting.Items), files.Waiting.Total, files.Errors, err, count)
 	}
-	if files, err = n.API.ChannelFiles(t.Context(), "orders", "ORDER-000299", 10); err != nil || files.Waiting.Total != 1 {
+	if files, err = n.API.Call(t.Context(), channelapi.ListChannelFiles, channelapi.ListChannelFilesInput{Name: "orders", Q: "ORDER-000299", Limit: 10}); err != nil || files.Waiting.Total != 1 {
 		t.Errorf("search: got %+v, %v; want one file", files.Waiting, err)
 	}
 }
@@ -216,7 +220,7 @@ func TestListingAFrozenServerFails(t *testing.T) {
 	defer proxy.Thaw()
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
-	if files, err := n.API.ChannelFiles(ctx, "orders", "", 0); err != nil || len(files.Errors) != 1 || !strings.Contains(files.Errors[0], "channel orders") {
+	if files, err := n.API.Call(ctx, channelapi.ListChannelFiles, channelapi.ListChannelFilesInput{Name: "orders"}); err != nil || len(files.Errors) != 1 || !strings.Contains(files.Errors[0], "channel orders") {
 		t.Errorf("got %+v, %v; want the node's error in the result", files, err)
 	}
 }

@@ -9,6 +9,8 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func TestUnusableKeyURLAppearsInStatus(t *testing.T) {
@@ -18,11 +20,11 @@ func TestUnusableKeyURLAppearsInStatus(t *testing.T) {
 	n := nodetest.Start(t, nodetest.Options{})
 	n.Apply(fmt.Sprintf(`{kind: security, name: idp, spec: {type: jwt, algorithms: [ES256], jwks_url: %q, jwks_allow: [127.0.0.1]}}`, provider.URL))
 	testkit.Succeeds(t, func() error {
-		status, err := n.API.Status(t.Context())
+		status, err := n.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		if err != nil {
 			return err
 		}
-		problems, err := n.API.Problems(t.Context())
+		problems, err := n.API.List(t.Context(), statusapi.ListProblems, wire.None{})
 		if text := fmt.Sprint(problems); err == nil && (status.Problems != 1 || !strings.Contains(text, "jwks_url is unusable") || !strings.Contains(text, "status 404")) {
 			err = fmt.Errorf("the status counts %d problems: %s", status.Problems, text)
 		}

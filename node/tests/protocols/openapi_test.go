@@ -15,10 +15,10 @@ import (
 	"github.com/getkin/kin-openapi/routers"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // trees has a schema with every kind of reference.
@@ -76,7 +76,7 @@ func TestDocument(t *testing.T) {
 	n := nodetest.Start(t, nodetest.Options{Compiled: []service.Module{service.Compiled("trees", trees{})}})
 	n.Deploy("orders", kittest.Read(t, "testdata/openapi/services.ts"))
 	n.Apply(kittest.Read(t, "testdata/openapi/definitions.yaml"))
-	text := kittest.Must(n.API.ChannelsOpenAPI(t.Context(), client.ChannelsOpenAPIQuery{Server: n.Traffic + "/"}))(t)
+	text := kittest.Must(n.API.Fetch(t.Context(), channelapi.DescribeChannels, channelapi.DescribeChannelsInput{Server: n.Traffic + "/"}))(t)
 	doc := load(t, text)
 
 	t.Run("content", func(t *testing.T) {
@@ -92,22 +92,22 @@ func TestDocument(t *testing.T) {
 		if got, want := string(kittest.Must(json.Marshal(doc.Paths.Value("/secured").Get.Security))(t)), `[{"basic":[]},{"apikey.X-Api-Key":[]},{"jwt":["orders"]}]`; got != want {
 			t.Errorf("got the security %s, want %s", got, want)
 		}
-		if again := kittest.Must(n.API.ChannelsOpenAPI(t.Context(), client.ChannelsOpenAPIQuery{Server: n.Traffic}))(t); !bytes.Equal(again, text) {
+		if again := kittest.Must(n.API.Fetch(t.Context(), channelapi.DescribeChannels, channelapi.DescribeChannelsInput{Server: n.Traffic}))(t); !bytes.Equal(again, text) {
 			t.Error("the document differs between two requests")
 		}
 	})
 	t.Run("selection", func(t *testing.T) {
-		one := load(t, kittest.Must(n.API.ChannelsOpenAPI(t.Context(), client.ChannelsOpenAPIQuery{Channels: []string{"get_order"}}))(t))
+		one := load(t, kittest.Must(n.API.Fetch(t.Context(), channelapi.DescribeChannels, channelapi.DescribeChannelsInput{Channel: []string{"get_order"}}))(t))
 		if got := one.Paths.Value("/orders/{id}").Operations(); one.Paths.Len() != 1 || len(got) != 1 || got["PUT"].OperationID != doc.Paths.Value("/orders/{id}").Put.OperationID {
 			t.Errorf("got %v, want only PUT with the ID that it has in the complete document", got)
 		}
 		if one.Components.Schemas["trees.put.Input"] != nil {
 			t.Error("the document has the schema of a channel that was not selected")
 		}
-		for want, q := range map[string]client.ChannelsOpenAPIQuery{
-			"does not exist": {Channels: []string{"x"}}, "is disabled": {Channels: []string{"disabled"}}, "without credentials": {Server: "https://a:b@api.example"},
+		for want, q := range map[string]channelapi.DescribeChannelsInput{
+			"does not exist": {Channel: []string{"x"}}, "is disabled": {Channel: []string{"disabled"}}, "without credentials": {Server: "https://a:b@api.example"},
 		} {
-			if _, err := n.API.ChannelsOpenAPI(t.Context(), q); err == nil || !strings.Contains(err.Error(), want) {
+			if _, err := n.API.Fetch(t.Context(), channelapi.DescribeChannels, q); err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("got %v, want an error with %q", err, want)
 			}
 		}

@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/connectionapi"
 )
 
 func TestCall(t *testing.T) {
@@ -34,7 +35,7 @@ func TestCall(t *testing.T) {
 				`"fault":{"code":"`+sender+`","message":"out of stock","detail":{"OutOfStock":{"sku":"A","left":2}}}`)
 			contains(t, call(t, n, "php", `{"operation":"Echo","body":{"id":1,"note":"quote"}}`), `SOAP fault `+sender+`: rejected ada:•••"`, `"message":"rejected ada:•••"`)
 			contains(t, health(t, n), `"state":"up"`)
-			contains(t, fmt.Sprint(kittest.Must(n.API.Ping(t.Context(), "php"))(t)), "up")
+			contains(t, fmt.Sprint(kittest.Must(n.API.Call(t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: "php"}))(t)), "up")
 		}
 		outgoing(n, "plain", "http://"+address, object{"action": "urn:add"})
 		contains(t, call(t, n, "plain", `{"operation":"{urn:rpc}Add","body":{"{}a":2,"{}b":3}}`), `"body":{"sum":"5"}`)

@@ -8,9 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 func envelope(header, body string) string {
@@ -60,7 +63,7 @@ func TestChannel(t *testing.T) {
 		got := n.Do(http.MethodPost, "/orders", withPart("<o:Echo><id>1</id><note>cid:doc</note></o:Echo>"), "Content-Type", related)
 		contains(t, got.Body, ">doc %PDF<")
 		failed := message(t, n, n.Do(http.MethodPost, "/orders", withPart("<o:Echo><id>1</id><note>crash</note></o:Echo>"), "Content-Type", related))
-		result, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}})
+		result, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{failed.ID}}))
 		contains(t, fmt.Sprint(result, err), "it had attachments")
 
 		partner := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -116,13 +119,13 @@ func TestChannel(t *testing.T) {
 		if m := message(t, n, post(n, "/secured", envelope(token, "<o:Echo>"))); m.Input {
 			t.Errorf("an unauthenticated envelope can be resent: %+v", m)
 		}
-		resend := func(m client.Message) client.Resent {
-			return kittest.Must(n.API.Resend(t.Context(), client.Resend{IDs: []string{m.ID}}))(t).Items[0]
+		resend := func(m messageapi.Message) messageapi.Resent {
+			return kittest.Must(n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{m.ID}})))(t).Items[0]
 		}
 		rejected := message(t, n, post(n, "/secured", envelope(token+`<o:Route e:mustUnderstand="1"/>`, echo)))
 		failed := message(t, n, post(n, "/secured", envelope(token, "<o:Echo><id>1</id><note>crash</note></o:Echo>")))
-		for _, m := range []client.Message{rejected, failed} {
-			if stored := string(kittest.Must(json.Marshal(kittest.Must(n.API.MessageContent(t.Context(), m.ID))(t)))(t)); strings.Contains(stored, "Password") || !m.Input {
+		for _, m := range []messageapi.Message{rejected, failed} {
+			if stored := string(kittest.Must(json.Marshal(kittest.Must(n.API.Call(t.Context(), messageapi.GetMessageContent, wire.ID{ID: m.ID}))(t)))(t)); strings.Contains(stored, "Password") || !m.Input {
 				t.Errorf("stored %s, want the request without its token", stored)
 			}
 		}
@@ -139,9 +142,9 @@ func TestChannel(t *testing.T) {
 		}
 	})
 	t.Run("saving", func(t *testing.T) {
-		plan := func(settings object) (client.Plan, error) {
+		plan := func(settings object) (projectapi.Plan, error) {
 			text := document(t, "channel", "new", channel("new", settings))
-			return n.API.Plan(t.Context(), client.PlanRequest{Documents: []client.Document{{Name: "new.json", Text: text}}})
+			return n.API.Call(t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: []projectapi.Document{{Name: "new.json", Text: text}}}))
 		}
 		for want, settings := range map[string]object{
 			"missing: types/order.xsd": {"wsdl": kittest.Read(t, fixtures+"orders.wsdl")},
@@ -149,7 +152,7 @@ func TestChannel(t *testing.T) {
 			"requires a Basic":         {"username_token": "text"},
 		} {
 			_, planErr := plan(settings)
-			_, saveErr := n.API.CreateDefinition(t.Context(), "channel", client.CreateDefinition{Name: "new", Spec: kittest.Must(json.Marshal(channel("new", settings)))(t)})
+			_, saveErr := n.API.Call(t.Context(), definitionapi.CreateDefinitionOp, definitionapi.CreateDefinitionInput{Kind: "channel", Body: definitionapi.CreateDefinition{Name: "new", Spec: kittest.Must(json.Marshal(channel("new", settings)))(t)}})
 			for _, err := range []error{planErr, saveErr} {
 				if err == nil || !strings.Contains(err.Error(), want) {
 					t.Errorf("got %v, want an error with %s", err, want)

@@ -10,9 +10,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 const (
@@ -73,14 +74,14 @@ func contains(t *testing.T, got string, parts ...string) {
 
 func health(t *testing.T, n *nodetest.Node) string {
 	t.Helper()
-	return string(kittest.Must(json.Marshal(kittest.Must(n.API.Connections(t.Context()))(t)))(t))
+	return string(kittest.Must(json.Marshal(kittest.Must(n.API.List(t.Context(), statusapi.ListConnections, statusapi.ListConnectionsInput{}))(t)))(t))
 }
 
 // message waits for the message log to list a request.
-func message(t *testing.T, n *nodetest.Node, response nodetest.Answer) (found client.Message) {
+func message(t *testing.T, n *nodetest.Node, response nodetest.Answer) (found messageapi.Message) {
 	t.Helper()
 	testkit.Eventually(t, "the message is logged", func() bool {
-		list := kittest.Must(n.API.Messages(t.Context(), client.MessageQuery{CID: response.Header.Get("X-Correlation-Id")}))(t)
+		list := kittest.Must(n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{CID: response.Header.Get("X-Correlation-Id")}))(t)
 		if len(list.Items) > 0 {
 			found = list.Items[0]
 		}

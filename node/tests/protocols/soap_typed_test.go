@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/generatorapi"
+	"signalbox.internal/node/wire/trialapi"
 )
 
 func TestGeneratedClient(t *testing.T) {
@@ -13,7 +16,7 @@ func TestGeneratedClient(t *testing.T) {
 	n.Apply(document(t, "channel", "orders", channel("orders", withWSDL(t, object{"operations": []object{{"name": "Add", "service": "orders.add"}}}))))
 	outgoing(n, "erp", n.Traffic+"/orders", withWSDL(t, object{}))
 	outgoing(n, "plain", n.Traffic+"/orders", object{})
-	generated := kittest.Must(n.API.GenerateClient(t.Context(), client.GenerateClientRequest{Name: "erp", WSDL: true}))(t)
+	generated := kittest.Must(n.API.Call(t.Context(), generatorapi.GenerateClient, wire.WithBody(generatorapi.GenerateClientRequest{Name: "erp", WSDL: true})))(t)
 	for code, want := range map[string]string{
 		`return api.add(ctx, { a: 1, b: 2 }).body`: `{"sum":3}`,
 		`return api.notify(ctx, "hello").status`:   `202`,
@@ -24,14 +27,14 @@ func TestGeneratedClient(t *testing.T) {
 	} {
 		main := `import { service } from "@signalbox/sdk"; import * as api from "./erp-client";
 export const s = service({ name: "s", handle(ctx) { ` + code + ` } });`
-		draft := client.NewPackage("p", map[string][]byte{generated.Path: []byte(generated.Source), "src/main.ts": []byte(main)})
-		trial := kittest.Must(n.API.TryPackage(t.Context(), client.TrialRequest{Package: draft, Service: "s", Live: true}))(t)
+		draft := api.NewPackage("p", map[string][]byte{generated.Path: []byte(generated.Source), "src/main.ts": []byte(main)})
+		trial := kittest.Must(n.API.Call(t.Context(), trialapi.TryPackage, wire.WithBody(trialapi.TrialRequest{Package: draft, Service: "s", Live: true})))(t)
 		if trial.Output == nil || trial.Output.Text != want {
 			t.Errorf("%s\ngot  %+v %s\nwant %s", code, trial.Output, trial.Error, want)
 		}
 	}
 	for name, want := range map[string]string{"plain": "the connection has no WSDL", "none": "no such connection"} {
-		_, err := n.API.GenerateClient(t.Context(), client.GenerateClientRequest{Name: name, WSDL: true})
+		_, err := n.API.Call(t.Context(), generatorapi.GenerateClient, wire.WithBody(generatorapi.GenerateClientRequest{Name: name, WSDL: true}))
 		contains(t, fmt.Sprint(err), want)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // generatedFunction matches the ID, method and path of an operation in operations.ts.
@@ -20,7 +22,7 @@ func TestDeclaredOperationsAreServed(t *testing.T) {
 	for _, match := range generatedFunction.FindAllStringSubmatch(readFile(t, "../../../frontend/src/api/operations.ts"), -1) {
 		declared[strings.Join(match[1:], " ")] = true
 	}
-	text, err := nodetest.Start(t, nodetest.Options{}).API.OpenAPI(t.Context())
+	text, err := nodetest.Start(t, nodetest.Options{}).API.Fetch(t.Context(), statusapi.OpenAPI, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,9 +9,11 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,12 +28,12 @@ func TestEveryRouteChecksItsRole(t *testing.T) {
 			Role        odb.Role `json:"x-role"`
 		}
 	}
-	kittest.Check(t, json.Unmarshal(kittest.Must(n.API.OpenAPI(t.Context()))(t), &doc))
+	kittest.Check(t, json.Unmarshal(kittest.Must(n.API.Fetch(t.Context(), statusapi.OpenAPI, wire.None{}))(t), &doc))
 	tokens := map[odb.Role]string{}
 	for _, role := range []odb.Role{odb.Viewer, odb.Support, odb.Operator, odb.Developer} {
 		account := "a-" + string(role)
-		kittest.Must(n.API.CreateAccount(t.Context(), client.CreateAccount{Name: account, Role: role}))(t)
-		tokens[role] = kittest.Must(n.API.CreateToken(t.Context(), client.CreateToken{Account: account, NoExpiry: true}))(t).Secret
+		kittest.Must(n.API.Call(t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: account, Role: role})))(t)
+		tokens[role] = kittest.Must(n.API.Call(t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: account, NoExpiry: true})))(t).Secret
 	}
 	status := controlPort(t, n)
 	open := []string{"claim", "commitToJoin", "finishOIDC", "health", "join", "joinAsWitness", "listIdentityProviders", "renewSignIn", "signIn", "startOIDC"}

@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // section is a heading of a page and the space-separated keys of the entries under it.
@@ -53,7 +55,7 @@ type operation struct {
 }
 
 func writeRoutes(t *testing.T, p *page, n *nodetest.Node) {
-	text, err := n.API.OpenAPI(t.Context())
+	text, err := n.API.Fetch(t.Context(), statusapi.OpenAPI, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,12 +6,15 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/stateapi"
 	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 func TestMCPStatusHasTheReasonOfADeliberateFailure(t *testing.T) {
@@ -29,7 +32,7 @@ func TestMCPApproval(t *testing.T) {
 	a.succeeds("flow", refundOf("1", "b"), `"started":false`)
 	a.awaitResult("workflow_status", runOf("1"), `"state":"waiting","finished":false,"question":"Refund 1?"`)
 	testkit.Eventually(t, "the question is in the to-do list", func() bool {
-		list, _ := client.Call(t.Context(), a.API, todoapi.ListTodo, wire.None{})
+		list, _ := a.API.Call(t.Context(), todoapi.ListTodo, wire.None{})
 		return slices.ContainsFunc(list.Items, func(item todoapi.TodoItem) bool { return item.Kind == todoapi.KindApproval })
 	})
 
@@ -84,7 +87,7 @@ func (a agent) deployApprovers(tools ...string) {
 func (a agent) wantAttempt(way, want string) {
 	a.T.Helper()
 	testkit.Succeeds(a.T, func() error {
-		got, err := a.API.KeyValue(a.T.Context(), way)
+		got, err := a.API.Call(a.T.Context(), stateapi.ShowKeyValue, stateapi.Key{Key: way})
 		if err == nil && string(got.Value) != fmt.Sprintf("%q", want) {
 			a.T.Errorf("%s: got %s, want %s", way, got.Value, want)
 		}
@@ -111,12 +114,12 @@ func TestMCPCannotApprove(t *testing.T) {
 	a.fails("uncaught", approvalOf("1", "uncaught"), denied)
 
 	a.succeeds("queued", approvalOf("1", "queued"))
-	a.tryResend(a.awaitFailure(func(m api.Message) bool { return m.Source == "queued" }), "cannot respond for one")
+	a.tryResend(a.awaitFailure(func(m messageapi.Message) bool { return m.Source == "queued" }), "cannot respond for one")
 
 	a.succeeds("later", approvalOf("1", "later"))
 	for _, id := range []string{"before the restart", "after it"} {
-		a.text(a.API.ActOnWorkflowRuns(t.Context(), api.RunSignal,
-			api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "later", ID: "later"}}, Signal: "go", SignalID: id}))
+		a.text(a.API.ActOnWorkflowRuns(t.Context(), workflowapi.RunSignal,
+			workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: "later", ID: "later"}}, Signal: "go", SignalID: id}))
 	}
 	a.wantAttempt("later", denied)
 
@@ -178,7 +181,7 @@ func TestMCPPythonTools(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	a := agentOn(t, nodetest.Start(t, nodetest.Options{Settings: map[string]string{"python": testkit.Python(t)}}))
-	a.text(a.API.Deploy(t.Context(), api.DeployRequest{Packages: []api.Package{api.NewPackage("py", map[string][]byte{"tools.py": []byte(pythonTools)})}}))
+	a.text(a.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage("py", map[string][]byte{"tools.py": []byte(pythonTools)})}})))
 	a.deployApprovers("py.approve", "py.async", "py.write, read_only: true")
 	kittest.WantText(t, a.list(), "Tries to approve a refund.", `"required":["no","way","request_id"]`)
 	a.succeeds("flow", refundOf("1", "a"))

@@ -8,9 +8,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -76,9 +77,9 @@ func TestMCPRefundsSurviveAKilledNode(t *testing.T) {
 		t.Errorf("the unknown outcome is %+v", record)
 	}
 	// The survivors cannot tell a killed node from a frozen one, whose call would continue.
-	_, err := survivors[0].API.ReleaseOnce(t.Context(), api.OnceDecision{Key: record.Key})
+	_, err := survivors[0].API.Call(t.Context(), outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: record.Key}))
 	kittest.WantProblem(t, err, http.StatusConflict, "may still be running this call")
-	released := kittest.Must(survivors[0].API.ReleaseOnce(t.Context(), api.OnceDecision{Key: record.Key, Force: true}))(t)
+	released := kittest.Must(survivors[0].API.Call(t.Context(), outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: record.Key, Force: true})))(t)
 	kittest.WantText(t, released.Warning, "runs only when the agent repeats it")
 	survivors[0].approve("approved")
 	survivors[1].awaitResult("workflow_status", runOf("approved"), `"state":"done"`)

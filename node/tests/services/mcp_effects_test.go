@@ -11,6 +11,9 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 func TestMCPLostPutIsNotSentAgain(t *testing.T) {
@@ -62,7 +65,7 @@ func pythonAgent(t *testing.T) agent {
 	t.Helper()
 	a := agentOn(t, nodetest.Start(t, nodetest.Options{Settings: map[string]string{"python": testkit.Python(t)}}))
 	code := fmt.Appendf(nil, socketTools, kittest.Serve(t, a.partner))
-	a.text(a.API.Deploy(t.Context(), api.DeployRequest{Packages: []api.Package{api.NewPackage("py", map[string][]byte{"tools.py": code})}}))
+	a.text(a.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage("py", map[string][]byte{"tools.py": code})}})))
 	a.Apply(toolChannel("{service: py.refund}, {service: py.late}", ""))
 	return a
 }
@@ -84,7 +87,7 @@ func TestMCPPythonCallRunsUntilItsCodeEnds(t *testing.T) {
 	other.Go(func() { a.tryCall("py_refund", refundOf("1", "other")) })
 	<-arrived
 	a.fails("py_late", refundOf("2", "a"), "timeout", "may have taken effect")
-	if lost := kittest.Must(a.API.OnceRecords(t.Context(), api.OnceQuery{Lost: true}))(t); len(lost.Items) > 0 {
+	if lost := kittest.Must(a.API.Call(t.Context(), outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true}))(t); len(lost.Items) > 0 {
 		t.Errorf("got %+v; want nothing to release while the code is running", lost.Items)
 	}
 	release()

@@ -11,9 +11,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 )
 
 func TestMCPRepeatReturnsTheFirstResult(t *testing.T) {
@@ -41,10 +45,10 @@ func TestMCPRepeatReturnsTheFirstResult(t *testing.T) {
 	}
 
 	for _, kind := range [][2]string{{"channel", "agents"}, {"security", "ada"}} {
-		d := kittest.Must(a.API.Definition(t.Context(), kind[0], kind[1]))(t)
-		a.text(a.API.RenameDefinition(t.Context(), d, api.RenameDefinition{Name: "renamed"}))
+		d := kittest.Must(a.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: kind[0], Name: kind[1]}))(t)
+		a.text(a.API.RenameDefinition(t.Context(), d, definitionapi.RenameDefinition{Name: "renamed"}))
 	}
-	a.text(a.API.RotateKeys(t.Context(), api.RotateKeys{}))
+	a.text(a.API.Call(t.Context(), keyapi.RotateKeysOp, wire.WithBody(keyapi.RotateKeys{})))
 	a.awaitResult("orders_pay", refundOf("1", "a"), first.text)
 	a.wantCalls("")
 }
@@ -55,7 +59,7 @@ func TestMCPRepeatOnARecreatedChannel(t *testing.T) {
 	first := a.succeeds("orders_pay", refundOf("1", "a"), "receipt-")
 	a.wantCalls("refund")
 	a.loseRefund("2")
-	a.text(a.API.DeleteDefinition(t.Context(), kittest.Must(a.API.Definition(t.Context(), "channel", "agents"))(t), ""))
+	a.text(a.API.DeleteDefinition(t.Context(), kittest.Must(a.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "agents"}))(t), ""))
 	a.Apply(toolChannel(orderTools, ""))
 	a.awaitResult("orders_pay", refundOf("1", "a"), first.text)
 	a.fails("orders_pay", refundOf("2", "2"), "tool.outcome_unknown")
@@ -82,10 +86,10 @@ func TestMCPSettledResultMustFitTheOutputType(t *testing.T) {
 	a.Deploy("orders", strings.Replace(toolCode, `input: Order, timeout: "5m",`, `input: Order, output: t.object({ receipt: t.string() }),`, 1))
 	a.loseRefund("1")
 	key := a.unknownOutcome().Key
-	_, err := a.API.SettleOnce(t.Context(), api.OnceDecision{Key: key, Result: json.RawMessage(`{"receipt":7}`)})
+	_, err := a.API.Call(t.Context(), outcomeapi.SettleOnce, wire.WithBody(outcomeapi.OnceDecision{Key: key, Result: json.RawMessage(`{"receipt":7}`)}))
 	kittest.WantText(t, fmt.Sprint(err), "violates the service's output type", "/receipt")
 	a.fails("orders_pay", refundOf("1", "1"), "tool.outcome_unknown")
-	a.text(a.API.SettleOnce(t.Context(), api.OnceDecision{Key: key, Result: json.RawMessage(`{"receipt":"7"}`)}))
+	a.text(a.API.Call(t.Context(), outcomeapi.SettleOnce, wire.WithBody(outcomeapi.OnceDecision{Key: key, Result: json.RawMessage(`{"receipt":"7"}`)})))
 	a.succeeds("orders_pay", refundOf("1", "1"), `{"receipt":"7"}`)
 	a.wantCalls("")
 }
@@ -133,10 +137,10 @@ func TestMCPRepeatAfterAFailure(t *testing.T) {
 }
 
 // unknownOutcome waits for the only tool call whose outcome is unknown.
-func (a agent) unknownOutcome() (record api.OnceRecord) {
+func (a agent) unknownOutcome() (record outcomeapi.OnceRecord) {
 	a.T.Helper()
 	testkit.Eventually(a.T, "one outcome is unknown", func() bool {
-		list, _ := a.API.OnceRecords(a.T.Context(), api.OnceQuery{Lost: true})
+		list, _ := a.API.Call(a.T.Context(), outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true})
 		if len(list.Items) == 1 {
 			record = list.Items[0]
 		}
@@ -146,7 +150,7 @@ func (a agent) unknownOutcome() (record api.OnceRecord) {
 }
 
 // loseRefund requests a refund whose response the partner drops.
-func (a agent) loseRefund(no string) api.Message {
+func (a agent) loseRefund(no string) messageapi.Message {
 	a.T.Helper()
 	a.on("refund", disconnect)
 	got := a.fails("orders_pay", refundOf(no, no), "It may have taken effect")
@@ -160,7 +164,7 @@ func TestMCPReleasedCallRetainsItsArguments(t *testing.T) {
 	t.Parallel()
 	a := newAgent(t)
 	a.loseRefund("1")
-	a.text(a.API.ReleaseOnce(t.Context(), api.OnceDecision{Key: a.unknownOutcome().Key, NoResend: true}))
+	a.text(a.API.Call(t.Context(), outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: a.unknownOutcome().Key, NoResend: true})))
 	a.fails("orders_pay", refundOf("2", "1"), "tool.request_id_reused")
 	a.wantCalls("")
 	a.succeeds("orders_pay", refundOf("1", "1"), "receipt-")
@@ -173,24 +177,24 @@ func TestMCPUnknownOutcome(t *testing.T) {
 	a.loseRefund("settled")
 	record := a.unknownOutcome()
 	kittest.WantText(t, kittest.JSON(t, record), `"service":"orders.pay"`, `"connection":"partner"`, `"request_id"`)
-	shown := kittest.Must(a.API.OnceRecords(t.Context(), api.OnceQuery{Lost: true}))(t)
+	shown := kittest.Must(a.API.Call(t.Context(), outcomeapi.ListOnce, outcomeapi.ListOnceInput{Lost: true}))(t)
 	kittest.WantText(t, shown.Items[0].Value, `"no":"settled"`)
-	a.text(a.API.SettleOnce(t.Context(), api.OnceDecision{Key: record.Key, Result: json.RawMessage(`{"receipt":"manual"}`)}))
+	a.text(a.API.Call(t.Context(), outcomeapi.SettleOnce, wire.WithBody(outcomeapi.OnceDecision{Key: record.Key, Result: json.RawMessage(`{"receipt":"manual"}`)})))
 	a.succeeds("orders_pay", refundOf("settled", "settled"), `{"receipt":"manual"}`)
 	a.wantCalls("")
 
 	a.loseRefund("released")
-	kittest.WantText(t, a.text(a.API.ReleaseOnce(t.Context(), api.OnceDecision{Key: a.unknownOutcome().Key})), `"outcome":"done"`)
+	kittest.WantText(t, a.text(a.API.Call(t.Context(), outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: a.unknownOutcome().Key}))), `"outcome":"done"`)
 	a.wantCalls("refund")
 	a.succeeds("orders_pay", refundOf("released", "released"), "receipt-")
 	a.wantCalls("")
 }
 
 // tryResend resends a logged call with both versions of its service, and expects part in each result.
-func (a agent) tryResend(m api.Message, part string) {
+func (a agent) tryResend(m messageapi.Message, part string) {
 	a.T.Helper()
 	for _, version := range []string{"now", "then"} {
-		kittest.WantText(a.T, a.text(a.API.Resend(a.T.Context(), api.Resend{IDs: []string{m.ID}, Version: version, Key: m.ID + version})), part)
+		kittest.WantText(a.T, a.text(a.API.Call(a.T.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{m.ID}, Version: version, Key: m.ID + version}))), part)
 	}
 }
 

@@ -9,9 +9,9 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // toolCode has a read, a direct write, and the workflow "flow", which refunds an order after an approval.
@@ -164,10 +164,10 @@ func (a agent) awaitResult(tool, arguments, part string) (got toolResult) {
 }
 
 // logged waits for the message with a correlation ID.
-func (a agent) logged(cid string) (m api.Message) {
+func (a agent) logged(cid string) (m messageapi.Message) {
 	a.T.Helper()
 	testkit.Eventually(a.T, "the call is logged", func() bool {
-		page, _ := a.API.Messages(a.T.Context(), api.MessageQuery{CID: cid, Channel: "agents"})
+		page, _ := a.API.Call(a.T.Context(), messageapi.ListMessages, messageapi.MessageQuery{CID: cid, Channel: "agents"})
 		if len(page.Items) > 0 {
 			m = page.Items[len(page.Items)-1]
 		}

@@ -10,9 +10,14 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/flowapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // bearer adds a key to each request.
@@ -60,16 +65,16 @@ func TestMCPChannelIsLikeAnyOther(t *testing.T) {
 		t.Errorf("a failed call is logged as %+v", m)
 	}
 	testkit.Eventually(t, "the flow map counts the calls of each tool", func() bool {
-		flow, _ := a.API.Flow(t.Context())
+		flow, _ := a.API.Call(t.Context(), flowapi.GetFlow, wire.None{})
 		hasEdge := func(service string, called bool) bool {
-			return slices.ContainsFunc(flow.Edges, func(e api.FlowEdge) bool {
+			return slices.ContainsFunc(flow.Edges, func(e flowapi.FlowEdge) bool {
 				return e.From == "channel/agents" && e.To == "service/"+service && (e.Count > 0) == called
 			})
 		}
 		return hasEdge("orders.status", true) && hasEdge("orders.pay", false)
 	})
-	kittest.WantText(t, a.text(a.API.References(t.Context(), "service", "orders.status")), "agents")
-	kittest.WantNoText(t, string(kittest.Must(a.API.ChannelsOpenAPI(t.Context(), client.ChannelsOpenAPIQuery{}))(t)), "/mcp")
+	kittest.WantText(t, a.text(a.API.List(t.Context(), definitionapi.ListReferences, definitionapi.Key{Kind: "service", Name: "orders.status"})), "agents")
+	kittest.WantNoText(t, string(kittest.Must(a.API.Fetch(t.Context(), channelapi.DescribeChannels, channelapi.DescribeChannelsInput{}))(t)), "/mcp")
 
 	a.Apply(toolChannel(orderTools, "rate_limit: {requests: 1, per: 1h},"))
 	a.succeeds("orders_status", `{"no":"1"}`)
@@ -155,10 +160,10 @@ func TestMCPPlanFailures(t *testing.T) {
 		strings.Replace(toolChannel(orderTools, ""), "keep: all", "samples: 5", 1):   "cannot be rehearsed",
 		"{kind: channel, name: plain, spec: {path: /plain}}":                         "service",
 	} {
-		documents := []client.Document{{Name: "agents.yaml", Text: definition}}
-		_, err := a.API.Plan(t.Context(), client.PlanRequest{Documents: documents})
+		documents := []projectapi.Document{{Name: "agents.yaml", Text: definition}}
+		_, err := a.API.Call(t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: documents}))
 		kittest.WantProblem(t, err, http.StatusUnprocessableEntity, want)
-		_, err = a.API.Apply(t.Context(), client.ApplyRequest{Documents: documents})
+		_, err = a.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: documents}))
 		kittest.WantProblem(t, err, http.StatusUnprocessableEntity, want)
 	}
 	a.Apply(toolChannel("{service: own, read_only: true}", ""))
@@ -169,7 +174,7 @@ func TestMCPPlanWarnsOfAMissingService(t *testing.T) {
 	t.Parallel()
 	a := newAgent(t)
 	definition := toolChannel("{service: orders.pay}, {service: orders.py}", "")
-	plan := kittest.Must(a.API.Plan(t.Context(), client.PlanRequest{Documents: []client.Document{{Name: "agents.yaml", Text: definition}}}))(t)
+	plan := kittest.Must(a.API.Call(t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: []projectapi.Document{{Name: "agents.yaml", Text: definition}}})))(t)
 	if len(plan.FieldWarnings) != 1 || plan.FieldWarnings[0].Pointer != "/mcp/tools/1/service" {
 		t.Fatalf("got %+v, want one warning about the second tool", plan.FieldWarnings)
 	}
@@ -188,7 +193,7 @@ func TestMCPDeploymentUpdatesTools(t *testing.T) {
 	kittest.WantText(t, a.list(), `"second"`)
 
 	code := api.NewPackage("own", map[string][]byte{"index.ts": fmt.Appendf(nil, ownRequestID, "request_id")})
-	_, err := a.API.Deploy(t.Context(), api.DeployRequest{Packages: []api.Package{code}})
+	_, err := a.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{code}}))
 	kittest.WantProblem(t, err, http.StatusUnprocessableEntity, "its input has a field request_id")
 	kittest.WantText(t, a.list(), `"second"`)
 }

@@ -12,6 +12,8 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 // paysWithSockets fails in ctx.once in several ways, and returns the errors of three attempts.
@@ -75,7 +77,7 @@ func TestPythonOnceObservesSockets(t *testing.T) {
 	}))
 	for _, name := range []string{"shop", "other"} {
 		code := strings.ReplaceAll(fmt.Sprintf(paysWithSockets, partner), "PACKAGE", name)
-		kittest.Must(n.API.Deploy(t.Context(), api.DeployRequest{Packages: []api.Package{api.NewPackage(name, map[string][]byte{"pay.py": []byte(code)})}}))(t)
+		kittest.Must(n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage(name, map[string][]byte{"pay.py": []byte(code)})}})))(t)
 	}
 	for _, c := range []struct {
 		how, want string

@@ -8,15 +8,21 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/node/wire/topicapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -43,7 +49,7 @@ func kindsOfWork() map[string]workKind {
 		"request": {
 			define: defineChannel("method: POST, path: /NAME"), offer: offerRequest,
 			listedAs: base.WorkRequest, verifiedAs: "service",
-			finding: api.ConditionUnresolved, todoKind: todoapi.KindFailedMessages, todoAction: todoapi.ActionResend,
+			finding: healthapi.ConditionUnresolved, todoKind: todoapi.KindFailedMessages, todoAction: todoapi.ActionResend,
 			exempt: map[string]string{
 				"admission": "its caller waits, so it starts at once, and background work leaves room for it",
 				"pause":     "its caller waits, so it cannot be held; it fails on a paused connection instead",
@@ -52,32 +58,32 @@ func kindsOfWork() map[string]workKind {
 		"message": {
 			define: defineChannel(topicSource), offer: offerMessage, paused: channelPaused,
 			listedAs: base.WorkMessage, verifiedAs: "service",
-			finding: api.ConditionUnresolved, todoKind: todoapi.KindFailedMessages, todoAction: todoapi.ActionResend,
+			finding: healthapi.ConditionUnresolved, todoKind: todoapi.KindFailedMessages, todoAction: todoapi.ActionResend,
 		},
 		"file": {
 			define: defineFileChannel, offer: offerFile, paused: channelPaused,
 			listedAs: base.WorkFile, verifiedAs: "service",
-			finding: api.ConditionUnresolved, todoKind: todoapi.KindFailedMessages, todoAction: todoapi.ActionResend,
+			finding: healthapi.ConditionUnresolved, todoKind: todoapi.KindFailedMessages, todoAction: todoapi.ActionResend,
 		},
 		"job": {
 			define: defineJob, offer: offerJobRun, paused: jobPaused,
 			listedAs: base.WorkJob, verifiedAs: "service",
-			finding: api.ConditionJobFailed, todoKind: todoapi.KindFailedMessages, todoAction: todoapi.ActionResend,
+			finding: healthapi.ConditionJobFailed, todoKind: todoapi.KindFailedMessages, todoAction: todoapi.ActionResend,
 		},
 		"record": {
 			define: defineIntegration, offer: offerMessage, paused: channelPaused,
 			listedAs: base.WorkMessage, verifiedAs: promotionapi.KindIntegration,
-			finding: api.ConditionUnresolved, todoKind: todoapi.KindRejectedRecords, todoAction: todoapi.ActionCorrect,
+			finding: healthapi.ConditionUnresolved, todoKind: todoapi.KindRejectedRecords, todoAction: todoapi.ActionCorrect,
 		},
 		"step": {
 			define: defineWorkflow, offer: offerWorkflowRun, paused: stepPaused,
 			listedAs: base.WorkWorkflowStep, verifiedAs: promotionapi.KindWorkflow,
-			finding: api.ConditionWorkflowParked, todoKind: todoapi.KindParkedRun, todoAction: todoapi.ActionRetry,
+			finding: healthapi.ConditionWorkflowParked, todoKind: todoapi.KindParkedRun, todoAction: todoapi.ActionRetry,
 		},
 		"write": {
 			define: defineDeviceWrite, offer: offerMessage, paused: channelPaused,
 			listedAs: base.WorkMessage, verifiedAs: "service",
-			finding: api.ConditionUnknownOutcome, todoKind: todoapi.KindOutcome, todoAction: todoapi.ActionSettle,
+			finding: healthapi.ConditionUnknownOutcome, todoKind: todoapi.KindOutcome, todoAction: todoapi.ActionSettle,
 			exempt: map[string]string{"admission": "a device's connection has neither a rate limit nor throttling"},
 		},
 	}
@@ -168,7 +174,7 @@ func defineIntegration(c *cell) {
 	for path, text := range result.Files {
 		files[path] = []byte(text)
 	}
-	kittest.Must(c.API.Deploy(c.t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage(c.name, files)}}))(c.t)
+	kittest.Must(c.API.Call(c.t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage(c.name, files)}})))(c.t)
 	for _, d := range result.Definitions {
 		kittest.Define(c.t, c.Node, d.Kind, d.Name, d.Spec)
 	}
@@ -193,7 +199,7 @@ func offerRequest(c *cell) bool {
 }
 
 func offerMessage(c *cell) bool {
-	_, err := c.API.Publish(c.t.Context(), c.name, client.Publish{Body: []byte(workInput())})
+	_, err := c.API.Call(c.t.Context(), topicapi.PublishOp, wire.WithNameAndBody(c.name, topicapi.Publish{Body: []byte(workInput())}))
 	return err == nil
 }
 
@@ -206,7 +212,7 @@ func offerFile(c *cell) bool {
 }
 
 func offerJobRun(c *cell) bool {
-	_, err := c.API.RunJob(c.t.Context(), c.name, []byte(workInput()))
+	_, err := c.API.Call(c.t.Context(), jobapi.RunJobOp, wire.WithNameAndBody(c.name, jobapi.RunJob{Payload: []byte(workInput())}))
 	return err == nil
 }
 
@@ -216,9 +222,9 @@ func offerWorkflowRun(c *cell) bool {
 }
 
 func channelPaused(c *cell) error {
-	all, err := c.API.Consumers(c.t.Context())
+	all, err := c.API.Call(c.t.Context(), channelapi.ListConsumers, wire.None{})
 	for _, s := range all.Channels {
-		runs := func(node api.ChannelStatus) bool { return node.State == api.ChannelUp }
+		runs := func(node channelapi.ChannelStatus) bool { return node.State == channelapi.ChannelUp }
 		if s.Channel == c.name && s.Cause.Is(base.CauseClusterPaused) && len(s.Nodes) == 2 && !slices.ContainsFunc(s.Nodes, runs) {
 			return nil
 		}
@@ -227,7 +233,7 @@ func channelPaused(c *cell) error {
 }
 
 func jobPaused(c *cell) error {
-	job, err := c.API.Job(c.t.Context(), c.name)
+	job, err := c.API.Call(c.t.Context(), jobapi.ShowJob, wire.Name{Name: c.name})
 	if job.State != "paused" || !job.Cause.Is(base.CauseClusterPaused) {
 		return fmt.Errorf("no cause says that the cluster's pause holds the job: %+v: %w", job, err)
 	}
@@ -235,7 +241,7 @@ func jobPaused(c *cell) error {
 }
 
 func stepPaused(c *cell) error {
-	runs, err := c.API.WorkflowRuns(c.t.Context(), api.WorkflowQuery{Workflow: c.name})
+	runs, err := c.API.Call(c.t.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{Workflow: c.name})
 	for _, run := range runs.Items {
 		if run.State == string(odb.WorkflowRunning) && len(run.Pending) == 1 && run.Pending[0].Error != nil && run.Pending[0].Error.Code == service.CodeOutDown {
 			return nil

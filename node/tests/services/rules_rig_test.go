@@ -14,7 +14,6 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/connector/connectortest"
@@ -22,7 +21,14 @@ import (
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/pauseapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/sqldb"
@@ -47,7 +53,7 @@ func startPausedCluster(t *testing.T) []*nodetest.Node {
 	kittest.Check(t, pause.Stopped{Dir: n.Dir, Cluster: settings.Cluster, ODB: db}.Pause(t.Context(), "of a test", false))
 	kittest.Check(t, db.Close())
 	n = nodetest.Start(t, nodetest.Options{Dir: n.Dir})
-	nodes := []*nodetest.Node{n, nodetest.Join(t, "second", n.JoinToken(client.CreateJoinToken{}).Token)}
+	nodes := []*nodetest.Node{n, nodetest.Join(t, "second", n.JoinToken(joinapi.CreateJoinToken{}).Token)}
 	kittest.AwaitMembers(t, nodes...)
 	return nodes
 }
@@ -119,23 +125,23 @@ func (c *cell) repair() {
 	case todoapi.ActionResend:
 		// A file's failure is listed just before the file reaches the failed folder, and cannot be resent until then.
 		testkit.Succeeds(c.t, func() error {
-			resent := kittest.Must(c.API.Resend(ctx, client.Resend{Query: &client.MessageQuery{Cause: item.Failure.Cause, Unresolved: true}}))(c.t)
-			if !slices.ContainsFunc(resent.Items, func(r api.Resent) bool { return r.Outcome != "skipped" }) {
+			resent := kittest.Must(c.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: &messageapi.MessageQuery{Cause: item.Failure.Cause, Unresolved: true}})))(c.t)
+			if !slices.ContainsFunc(resent.Items, func(r messageapi.Resent) bool { return r.Outcome != "skipped" }) {
 				return fmt.Errorf("nothing was resent: %+v", resent.Items)
 			}
 			return nil
 		})
 	case todoapi.ActionCorrect:
-		kittest.Must(c.API.Resend(ctx, client.Resend{IDs: []string{item.Records[0].ID}}))(c.t)
+		kittest.Must(c.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{item.Records[0].ID}})))(c.t)
 	case todoapi.ActionRetry:
-		run := api.WorkflowRunRef{Workflow: item.Subject, ID: item.Runs[0].ID, Version: item.Runs[0].Version}
-		kittest.Must(c.API.ActOnWorkflowRuns(ctx, api.RunRetry, api.WorkflowAction{Runs: []api.WorkflowRunRef{run}}))(c.t)
+		run := workflowapi.WorkflowRunRef{Workflow: item.Subject, ID: item.Runs[0].ID, Version: item.Runs[0].Version}
+		kittest.Must(c.API.ActOnWorkflowRuns(ctx, workflowapi.RunRetry, workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{run}}))(c.t)
 	case todoapi.ActionSettle:
 		testkit.Eventually(c.t, "the message has failed, so that the decision resends it", func() bool {
-			failed := kittest.Must(c.API.Messages(ctx, client.MessageQuery{Service: c.service, Unresolved: true}))(c.t).Items
+			failed := kittest.Must(c.API.Call(ctx, messageapi.ListMessages, messageapi.MessageQuery{Service: c.service, Unresolved: true}))(c.t).Items
 			return len(failed) == 1 && failed[0].DeadLetter != ""
 		})
-		kittest.Must(c.API.ReleaseOnce(ctx, client.OnceDecision{Key: item.Outcomes[0].Key, Version: item.Outcomes[0].Version}))(c.t)
+		kittest.Must(c.API.Call(ctx, outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: item.Outcomes[0].Key, Version: item.Outcomes[0].Version})))(c.t)
 	}
 }
 
@@ -144,7 +150,7 @@ func (c *cell) ownItems(list todoapi.TodoList) []todoapi.TodoItem {
 }
 
 func (c *cell) todoItems() []todoapi.TodoItem {
-	return c.ownItems(kittest.Must(client.Call(c.t.Context(), c.API, todoapi.ListTodo, wire.None{}))(c.t))
+	return c.ownItems(kittest.Must(c.API.Call(c.t.Context(), todoapi.ListTodo, wire.None{}))(c.t))
 }
 
 // awaitTodoItem returns the cell's only item, once that has the expected kind and action.
@@ -163,7 +169,7 @@ func (c *cell) awaitTodoItem() todoapi.TodoItem {
 // resume resumes the cell's paused definitions of some kinds, and waits until every node knows that.
 func (c *cell) resume(includes func(kind string) bool) {
 	paused := func(through *client.Client) (keys []string) {
-		for _, item := range kittest.Must(through.ClusterPause(c.t.Context()))(c.t).Items {
+		for _, item := range kittest.Must(through.Call(c.t.Context(), pauseapi.GetPause, wire.None{}))(c.t).Items {
 			if item.Paused && c.owns(item.Name) && includes(item.Kind) {
 				keys = append(keys, item.Kind+"/"+item.Name)
 			}
@@ -171,7 +177,7 @@ func (c *cell) resume(includes func(kind string) bool) {
 		return keys
 	}
 	if keys := paused(c.API); len(keys) > 0 {
-		kittest.Must(c.API.ResumeCluster(c.t.Context(), client.ResumeCluster{Items: keys}))(c.t)
+		kittest.Must(c.API.Call(c.t.Context(), pauseapi.ResumeClusterOp, wire.WithBody(pauseapi.ResumeCluster{Items: keys})))(c.t)
 	}
 	for _, n := range c.nodes {
 		through := nodetest.NewClient(c.t, n.Control, c.CA, c.Token)
@@ -180,11 +186,11 @@ func (c *cell) resume(includes func(kind string) bool) {
 }
 
 func (c *cell) setRotation(r odb.Rotation) {
-	kittest.Must(c.API.SetRotation(c.t.Context(), "test", r))(c.t)
+	kittest.Must(c.API.Call(c.t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody("test", nodeapi.SetRotation{Rotation: r})))(c.t)
 }
 
 func (c *cell) runningWork() *base.RunningWork {
-	work := kittest.Must(c.API.Nodes(c.t.Context()))(c.t)[0].Work
+	work := kittest.Must(c.API.List(c.t.Context(), statusapi.ListNodes, wire.None{}))(c.t)[0].Work
 	if work == nil {
 		c.t.Fatal("the node does not report its running work")
 	}

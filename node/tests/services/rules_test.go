@@ -10,13 +10,20 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -142,18 +149,18 @@ func checkPause(c *cell) {
 func checkVerification(c *cell) {
 	c.define()
 	c.changeConnection()
-	request := api.VerifyRequest{Revision: kittest.Must(c.API.Status(c.t.Context()))(c.t).Revision}
-	request.Checkpoint = kittest.Must(c.API.Verify(c.t.Context(), request))(c.t).Checkpoint
+	request := promotionapi.VerifyRequest{Revision: kittest.Must(c.API.Call(c.t.Context(), statusapi.GetStatus, wire.None{}))(c.t).Revision}
+	request.Checkpoint = kittest.Must(c.API.Call(c.t.Context(), promotionapi.VerifyRevision, wire.WithBody(request)))(c.t).Checkpoint
 	c.remote.failing.Store(true)
 	for range 5 {
 		c.send()
 	}
 	testkit.Succeeds(c.t, func() error {
-		v, err := c.API.Verify(c.t.Context(), request)
-		failed := func(i api.VerifiedCalls) bool {
-			return i.Kind == c.work.verifiedAs && c.owns(i.Name) && i.Result == api.VerificationFailed
+		v, err := c.API.Call(c.t.Context(), promotionapi.VerifyRevision, wire.WithBody(request))
+		failed := func(i promotionapi.VerifiedCalls) bool {
+			return i.Kind == c.work.verifiedAs && c.owns(i.Name) && i.Result == promotionapi.VerificationFailed
 		}
-		if v.Result != api.VerificationFailed || !slices.ContainsFunc(v.Items, failed) {
+		if v.Result != promotionapi.VerificationFailed || !slices.ContainsFunc(v.Items, failed) {
 			return fmt.Errorf("no %s has failed in %s %+v: %w", c.work.verifiedAs, v.Result, v.Items, err)
 		}
 		return nil
@@ -165,11 +172,11 @@ func checkAttention(c *cell) {
 	c.define()
 	c.fail()
 	testkit.Succeeds(c.t, func() error {
-		status, err := c.API.Status(c.t.Context())
+		status, err := c.API.Call(c.t.Context(), statusapi.GetStatus, wire.None{})
 		if err != nil {
 			return err
 		}
-		if !slices.ContainsFunc(status.Health.Findings, func(f api.Finding) bool { return f.Condition == c.work.finding && c.owns(f.Name) }) {
+		if !slices.ContainsFunc(status.Health.Findings, func(f healthapi.Finding) bool { return f.Condition == c.work.finding && c.owns(f.Name) }) {
 			return fmt.Errorf("no finding has the condition %s: %+v", c.work.finding, status.Health.Findings)
 		}
 		return nil
@@ -192,13 +199,13 @@ func checkContent(c *cell) {
 	value := regexp.MustCompile(fmt.Sprintf(`.{0,80}[^\w.]%d[^\w.].{0,20}`, workValue))
 	testkit.Eventually(c.t, "an administrator can read the value", func() bool { return value.MatchString(c.readAll(c.API)) })
 
-	account := kittest.Must(c.API.CreateAccount(c.t.Context(), client.CreateAccount{Name: c.name, Role: odb.Support}))(c.t)
-	token := kittest.Must(c.API.CreateToken(c.t.Context(), client.CreateToken{Account: account.Name, NoExpiry: true}))(c.t)
+	account := kittest.Must(c.API.Call(c.t.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: c.name, Role: odb.Support})))(c.t)
+	token := kittest.Must(c.API.Call(c.t.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: account.Name, NoExpiry: true})))(c.t)
 	support := nodetest.NewClient(c.t, c.Control, c.CA, token.Secret)
 	if found := value.FindString(c.readAll(support)); found != "" {
 		c.t.Errorf("the support role can read the value in %s", found)
 	}
-	if found, _ := support.Messages(c.t.Context(), client.MessageQuery{Search: fmt.Sprint("value=", workValue)}); len(found.Items) > 0 {
+	if found, _ := support.Call(c.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Search: fmt.Sprint("value=", workValue)}); len(found.Items) > 0 {
 		c.t.Errorf("the support role can search for the value: %+v", found.Items)
 	}
 }
@@ -209,28 +216,28 @@ func (c *cell) readAll(reader *client.Client) string {
 	var all strings.Builder
 	add := func(response any, _ error) { all.WriteString(kittest.JSON(c.t, response) + "\n") }
 	var ids []string
-	for _, m := range kittest.Must(c.API.Messages(ctx, client.MessageQuery{Service: c.service}))(c.t).Items {
+	for _, m := range kittest.Must(c.API.Call(ctx, messageapi.ListMessages, messageapi.MessageQuery{Service: c.service}))(c.t).Items {
 		ids = append(ids, m.ID)
-		trace, err := reader.Trace(ctx, m.CID)
+		trace, err := reader.Call(ctx, messageapi.GetTrace, messageapi.TraceInput{CID: m.CID})
 		add(trace, err)
 		for _, run := range trace.Runs {
-			add(reader.Run(ctx, run.ID))
+			add(reader.Call(ctx, jobapi.ShowRun, wire.ID{ID: run.ID}))
 		}
 	}
 	for _, record := range c.awaitTodoItem().Records {
 		ids = append(ids, record.ID)
 	}
 	for _, id := range ids {
-		add(reader.MessageContent(ctx, id))
+		add(reader.Call(ctx, messageapi.GetMessageContent, wire.ID{ID: id}))
 	}
 	for _, run := range c.awaitTodoItem().Runs {
-		add(reader.WorkflowRun(ctx, c.name, run.ID))
+		add(reader.Call(ctx, workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: c.name, ID: run.ID}))
 	}
-	add(reader.Messages(ctx, client.MessageQuery{Service: c.service}))
-	add(reader.OnceRecords(ctx, client.OnceQuery{Service: c.service}))
-	add(client.Call(ctx, reader, integrationapi.ListRejectedRecords, integrationapi.ListRejectedRecordsInput{Name: c.name}))
+	add(reader.Call(ctx, messageapi.ListMessages, messageapi.MessageQuery{Service: c.service}))
+	add(reader.Call(ctx, outcomeapi.ListOnce, outcomeapi.ListOnceInput{Service: c.service}))
+	add(reader.Call(ctx, integrationapi.ListRejectedRecords, integrationapi.ListRejectedRecordsInput{Name: c.name}))
 	for _, op := range []wire.Op[wire.None, todoapi.TodoList]{todoapi.ListTodo, todoapi.ListTodoWithContent} {
-		list, err := client.Call(ctx, reader, op, wire.None{})
+		list, err := reader.Call(ctx, op, wire.None{})
 		add(c.ownItems(list), err)
 	}
 	return all.String()

@@ -12,10 +12,12 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/node/wire/todoapi"
 )
 
@@ -51,7 +53,7 @@ func TestTodoWithLargeBacklogs(t *testing.T) {
 	}
 	load{runs: backlogSize, clients: 16}.send(t, n.Traffic+"/lose")
 	list := func() error {
-		got, err := client.Call(t.Context(), n.API, todoapi.ListTodo, wire.None{})
+		got, err := n.API.Call(t.Context(), todoapi.ListTodo, wire.None{})
 		counts := map[string]int64{}
 		for _, item := range got.Items {
 			counts[item.Kind] += item.Count
@@ -82,7 +84,7 @@ func deployBacklog(t *testing.T, n *nodetest.Box) {
 	kittest.Check(t, os.Mkdir(folder, 0o700))
 	kittest.Check(t, os.WriteFile(filepath.Join(folder, "integration.yaml"), []byte(backlogIntegration), 0o600))
 	kittest.Check(t, os.WriteFile(filepath.Join(inbox, "a.csv"), []byte("SKU,Qty\na,1\n"+strings.Repeat("b,many\n", backlogSize)), 0o600))
-	_, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage("backlog", map[string][]byte{"main.ts": []byte(backlogCode)})}})
+	_, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage("backlog", map[string][]byte{"main.ts": []byte(backlogCode)})}}))
 	kittest.Check(t, err)
 	text := fmt.Sprintf(`{kind: outgoing, name: partner, spec: {allow: [127.0.0.0/8], url: %q}}
 ---
@@ -91,7 +93,7 @@ func deployBacklog(t *testing.T, n *nodetest.Box) {
 {kind: channel, name: ask, spec: {method: POST, path: /ask, service: ask}}
 ---
 {kind: channel, name: lose, spec: {method: POST, path: /lose, service: lose}}`, partner.URL)
-	_, err = n.API.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "backlog.yaml", Text: text}}})
+	_, err = n.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "backlog.yaml", Text: text}}}))
 	kittest.Check(t, err)
 	for _, args := range [][]string{{"generate", folder}, {"deploy", folder, "--wait"}, {"apply", "-f", filepath.Join(folder, "definitions.yaml")}} {
 		if out, err := exec.CommandContext(t.Context(), kittest.Binary(t), append(args, "--dir", n.Dir)...).CombinedOutput(); err != nil {

@@ -9,9 +9,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // startPostgres returns the URL of a server with PostgreSQL's default durability.
@@ -79,7 +79,7 @@ func TestLongHistory(t *testing.T) {
 // timeRun returns the time from the first step of a new run to its end.
 func timeRun(t *testing.T, n *nodetest.Box, steps int) time.Duration {
 	load{runs: 1, steps: steps, clients: 1}.execute(t, n, "count")
-	run, err := n.API.WorkflowRun(t.Context(), "count", fmt.Sprint("run-", lastID.Load()))
+	run, err := n.API.Call(t.Context(), workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: "count", ID: fmt.Sprint("run-", lastID.Load())})
 	kittest.Check(t, err)
 	return run.Updated.Sub(run.Events[1].Began).Round(time.Millisecond)
 }
@@ -99,16 +99,16 @@ func TestWaitingRuns(t *testing.T) {
 		testkit.Report(t, testkit.Measured(nodes[i].Name+": additional share of a core", after.cpu-before[i].cpu, "%").Under(2))
 	}
 	profile(t, nodes[0])()
-	list := func(q api.WorkflowQuery) func() {
+	list := func(q workflowapi.ListWorkflowRunsInput) func() {
 		return func() {
-			_, err := nodes[1].API.WorkflowRuns(t.Context(), q)
+			_, err := nodes[1].API.Call(t.Context(), workflowapi.ListWorkflowRuns, q)
 			kittest.Check(t, err)
 		}
 	}
 	for name, request := range map[string]func(){
 		"the counts":               func() { wantRuns(t, nodes[1], "waiting", batch.runs+added) },
-		"the first page":           list(api.WorkflowQuery{Workflow: "wait", State: "waiting"}),
-		"a search without a match": list(api.WorkflowQuery{Q: "missing"}),
+		"the first page":           list(workflowapi.ListWorkflowRunsInput{Workflow: "wait", State: "waiting"}),
+		"a search without a match": list(workflowapi.ListWorkflowRunsInput{Q: "missing"}),
 	} {
 		var took []time.Duration
 		for range 5 {

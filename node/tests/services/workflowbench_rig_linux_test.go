@@ -17,10 +17,13 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 var (
@@ -46,12 +49,12 @@ func startCluster(t *testing.T, nodes int, odb string) []*nodetest.Box {
 	})
 	admin := fleet.Boxes[0].API
 	testkit.Succeeds(t, func() error { // until all members have announced their features
-		_, err := admin.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{client.NewPackage("bench", map[string][]byte{"main.ts": []byte(workflows)})}})
+		_, err := admin.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage("bench", map[string][]byte{"main.ts": []byte(workflows)})}}))
 		return err
 	})
 	for _, name := range []string{"count", "wait"} {
 		text := fmt.Sprintf("{kind: channel, name: %[1]s, spec: {method: POST, path: /%[1]s, service: %[1]s}}", name)
-		_, err := admin.Apply(t.Context(), client.ApplyRequest{Documents: []client.Document{{Name: "bench.yaml", Text: text}}})
+		_, err := admin.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "bench.yaml", Text: text}}}))
 		kittest.Check(t, err)
 	}
 	fleet.Level("the definitions") // a node under load forwards requests to the others
@@ -97,7 +100,7 @@ func (l load) execute(t *testing.T, n *nodetest.Box, workflow string) {
 	t.Helper()
 	l.send(t, n.Traffic+"/"+workflow)
 	for deadline := time.Now().Add(testkit.Patience); time.Now().Before(deadline); <-time.After(50 * time.Millisecond) { // frequent polls would distort the measurement
-		page, err := n.API.WorkflowRuns(t.Context(), api.WorkflowQuery{State: "running", Limit: 1})
+		page, err := n.API.Call(t.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{State: "running", Limit: 1})
 		if kittest.Check(t, err); len(page.Items) == 0 {
 			return
 		}
@@ -107,7 +110,7 @@ func (l load) execute(t *testing.T, n *nodetest.Box, workflow string) {
 
 func wantRuns(t *testing.T, n *nodetest.Box, state string, want int) {
 	t.Helper()
-	all, err := n.API.Workflows(t.Context())
+	all, err := n.API.List(t.Context(), workflowapi.ListWorkflows, wire.None{})
 	kittest.Check(t, err)
 	got := map[string]int{}
 	for _, w := range all {

@@ -12,14 +12,27 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/auditapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/flowapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
 // as returns the client of a new account that is named after its role.
 func (r *rig) as(role odb.Role) *client.Client {
 	r.T.Helper()
-	r.text(r.API.CreateAccount(r.T.Context(), api.CreateAccount{Name: string(role), Role: role}))
-	token, err := r.API.CreateToken(r.T.Context(), api.CreateToken{Account: string(role), NoExpiry: true})
+	r.text(r.API.Call(r.T.Context(), accessapi.CreateAccountOp, wire.WithBody(accessapi.CreateAccount{Name: string(role), Role: role})))
+	token, err := r.API.Call(r.T.Context(), accessapi.CreateTokenOp, wire.WithBody(accessapi.CreateToken{Account: string(role), NoExpiry: true}))
 	r.text(nil, err)
 	return nodetest.NewClient(r.T, r.Control, r.CA, token.Secret)
 }
@@ -40,47 +53,47 @@ func TestAdminContentAndAudit(t *testing.T) {
 	const channel = "kind: channel\nname: %s\nspec: {method: POST, path: /start, service: flow, track: {order: 'no'}, messages: {redact: [iban], keep: all, content: %s}}"
 	r.Apply(fmt.Sprintf(channel, "start", "all") + "\n---\nkind: secret\nname: key\nspec: {value: s3cr3t-key, packages: [shop]}")
 	operator, support := r.as(odb.Operator), r.as(odb.Support)
-	approval := api.WorkflowAction{Signal: "approved", Data: []byte(`{"iban":"DE-89","note":"checked twice"}`)}
+	approval := workflowapi.WorkflowAction{Signal: "approved", Data: []byte(`{"iban":"DE-89","note":"checked twice"}`)}
 	for _, id := range []string{"a/1", "b"} {
 		r.post("/start", `{"no":"`+id+`","iban":"DE-89","item":"red lamp","auth":"s3cr3t-key"}`, http.StatusOK)
 		r.await(id, "waiting")
-		approval.Runs = append(approval.Runs, api.WorkflowRunRef{Workflow: "flow", ID: id})
+		approval.Runs = append(approval.Runs, workflowapi.WorkflowRunRef{Workflow: "flow", ID: id})
 	}
-	approval.Runs = append(approval.Runs, api.WorkflowRunRef{Workflow: "flow", ID: "absent"})
-	def, err := r.API.Definition(ctx, "channel", "start")
+	approval.Runs = append(approval.Runs, workflowapi.WorkflowRunRef{Workflow: "flow", ID: "absent"})
+	def, err := r.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "start"})
 	r.text(nil, err)
-	r.text(r.API.RenameDefinition(ctx, def, api.RenameDefinition{Name: "orders"}))
+	r.text(r.API.RenameDefinition(ctx, def, definitionapi.RenameDefinition{Name: "orders"}))
 	r.on("charge", disconnect, disconnect)
-	r.text(operator.ActOnWorkflowRuns(ctx, api.RunSignal, approval))
+	r.text(operator.ActOnWorkflowRuns(ctx, workflowapi.RunSignal, approval))
 	step := r.await("a/1", "parked").Pending[0]
 
-	shown := r.text(operator.WorkflowRun(ctx, "flow", "a/1"))
+	shown := r.text(operator.Call(ctx, workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: "flow", ID: "a/1"}))
 	kittest.WantText(t, shown, "red lamp", "checked twice", `"by":"operator"`, `"redacted":true`)
 	kittest.WantNoText(t, shown, "DE-89", "s3cr3t")
-	hidden := r.text(support.WorkflowRun(ctx, "flow", "a/1")) + r.text(operator.WorkflowRuns(ctx, api.WorkflowQuery{}))
+	hidden := r.text(support.Call(ctx, workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: "flow", ID: "a/1"})) + r.text(operator.Call(ctx, workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{}))
 	kittest.WantText(t, hidden, "requires the role operator", "may have happened")
 	kittest.WantNoText(t, hidden, `"input"`, `"result"`, `"details"`)
 
-	messages, err := r.API.Messages(ctx, api.MessageQuery{CID: step.CID})
+	messages, err := r.API.Call(ctx, messageapi.ListMessages, messageapi.MessageQuery{CID: step.CID})
 	kittest.WantText(t, r.text(messages, err), `"workflow":"flow","run":"a/1"`)
-	stored := r.text(r.API.MessageContent(ctx, messages.Items[0].ID))
+	stored := r.text(r.API.Call(ctx, messageapi.GetMessageContent, wire.ID{ID: messages.Items[0].ID}))
 	kittest.WantText(t, stored, "red lamp")
 	kittest.WantNoText(t, stored, "DE-89", "s3cr3t")
-	kittest.WantText(t, r.text(r.API.Timeline(ctx, "order=a/1")), `"service":"shop.reserve"`, `"service":"shop.charge"`)
+	kittest.WantText(t, r.text(r.API.Call(ctx, messageapi.MessageTimeline, messageapi.MessageTimelineInput{Key: "order=a/1"})), `"service":"shop.reserve"`, `"service":"shop.charge"`)
 
-	log := r.text(r.API.Audit(ctx, api.AuditQuery{Actor: "operator", Action: "signalWorkflowRuns"}))
+	log := r.text(r.API.Call(ctx, auditapi.ListAudit, auditapi.ListAuditInput{Actor: "operator", Action: "signalWorkflowRuns"}))
 	kittest.WantText(t, log, `"workflow/flow/a/1"`, `"workflow/flow/b"`, "signal approved")
 	kittest.WantNoText(t, log, "absent", "checked twice")
-	reads := r.text(r.API.Audit(ctx, api.AuditQuery{Action: "showWorkflowRun", Subject: "workflow/flow/a/1"}))
+	reads := r.text(r.API.Call(ctx, auditapi.ListAudit, auditapi.ListAuditInput{Action: "showWorkflowRun", Subject: "workflow/flow/a/1"}))
 	kittest.WantText(t, reads, `"operator"`)
 	kittest.WantNoText(t, reads, `"support"`)
 
 	for _, result := range []string{`{"a":["\u2026"]}`, `"Bearer •••"`} {
-		_, err := operator.ActOnWorkflowRuns(ctx, api.RunSettle, api.WorkflowAction{Runs: approval.Runs, Result: []byte(result)})
+		_, err := operator.ActOnWorkflowRuns(ctx, workflowapi.RunSettle, workflowapi.WorkflowAction{Runs: approval.Runs, Result: []byte(result)})
 		kittest.WantText(t, fmt.Sprint(err), "placeholder")
 	}
 	r.Apply(fmt.Sprintf(channel, "orders", "none"))
-	kittest.WantNoText(t, r.text(operator.WorkflowRun(ctx, "flow", "b")), "red lamp")
+	kittest.WantNoText(t, r.text(operator.Call(ctx, workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: "flow", ID: "b"})), "red lamp")
 }
 
 func TestAdminCannotResendAStep(t *testing.T) {
@@ -92,13 +105,13 @@ export const pay = service({ name: "pay", handle: (ctx) => ctx.once("pay/a", () 
 	r.on("charge", disconnect)
 	r.start("a")
 	cid, input := r.await("a", "parked").Pending[0].CID, "{}"
-	for _, in := range []api.Resend{{IDs: []string{cid}}, {IDs: []string{cid}, Input: &input}, {Query: &api.MessageQuery{Transport: "workflow"}}} {
-		kittest.WantText(t, r.text(r.API.Resend(ctx, in)), `"skipped"`, "signalbox workflow retry flow a")
+	for _, in := range []messageapi.Resend{{IDs: []string{cid}}, {IDs: []string{cid}, Input: &input}, {Query: &messageapi.MessageQuery{Transport: "workflow"}}} {
+		kittest.WantText(t, r.text(r.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(in))), `"skipped"`, "signalbox workflow retry flow a")
 	}
-	kittest.WantText(t, r.text(r.API.Resend(ctx, api.Resend{Query: &api.MessageQuery{}})), `"items":[]`)
-	kittest.WantText(t, r.text(r.API.Messages(ctx, api.MessageQuery{Unresolved: true})), `"items":[]`)
+	kittest.WantText(t, r.text(r.API.Call(ctx, messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: &messageapi.MessageQuery{}}))), `"items":[]`)
+	kittest.WantText(t, r.text(r.API.Call(ctx, messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true})), `"items":[]`)
 	testkit.Succeeds(t, func() error {
-		s, err := r.API.Status(ctx)
+		s, err := r.API.Call(ctx, statusapi.GetStatus, wire.None{})
 		health := r.text(s.Health, err)
 		if !strings.Contains(health, "Workflow flow has 1 parked run.") || !strings.Contains(health, "1 unknown outcome") {
 			return fmt.Errorf("health is %s", health)
@@ -106,7 +119,7 @@ export const pay = service({ name: "pay", handle: (ctx) => ctx.once("pay/a", () 
 		kittest.WantNoText(t, health, "unresolved")
 		return nil
 	})
-	flow, err := r.API.Flow(ctx)
+	flow, err := r.API.Call(ctx, flowapi.GetFlow, wire.None{})
 	kittest.WantText(t, r.text(flow, err), `"workflow":true`, `"from":"service/flow","to":"service/pay"`)
 	for _, n := range flow.Nodes {
 		if n.Count > 1 {
@@ -115,19 +128,19 @@ export const pay = service({ name: "pay", handle: (ctx) => ctx.once("pay/a", () 
 	}
 
 	lost := r.lost(2)
-	kittest.WantText(t, r.text(r.API.SettleOnce(ctx, api.OnceDecision{Key: lost[0].Key, Result: []byte("17")})), `"resent":[]`, "signalbox workflow retry flow a")
-	r.text(r.API.ReleaseOnce(ctx, api.OnceDecision{Key: lost[1].Key}))
+	kittest.WantText(t, r.text(r.API.Call(ctx, outcomeapi.SettleOnce, wire.WithBody(outcomeapi.OnceDecision{Key: lost[0].Key, Result: []byte("17")}))), `"resent":[]`, "signalbox workflow retry flow a")
+	r.text(r.API.Call(ctx, outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: lost[1].Key})))
 	kittest.WantText(t, string(r.await("a", "done").Result), "17")
 	r.wantCalls("charge")
 }
 
 // lost waits for a number of unknown outcomes, which it reads one per page.
-func (r *rig) lost(want int) (all []api.OnceRecord) {
+func (r *rig) lost(want int) (all []outcomeapi.OnceRecord) {
 	r.T.Helper()
 	testkit.Succeeds(r.T, func() error {
 		all = nil
-		for q := (api.OnceQuery{Lost: true, Limit: 1}); len(all) <= want; {
-			page, err := r.API.OnceRecords(r.T.Context(), q)
+		for q := (outcomeapi.ListOnceInput{Lost: true, Limit: 1}); len(all) <= want; {
+			page, err := r.API.Call(r.T.Context(), outcomeapi.ListOnce, q)
 			r.text(nil, err)
 			if all, q.After = append(all, page.Items...), page.Next; q.After == "" {
 				break
@@ -149,17 +162,17 @@ func TestAdminDecidesEachAttemptOnce(t *testing.T) {
 	r.start("a/1 %")
 	lost := r.lost(2)
 	kittest.WantText(t, r.text(lost[0], nil), `"kind":"step"`, `"run":"a/1 %","step":"charge"`)
-	r.text(r.API.SettleOnce(ctx, api.OnceDecision{Key: lost[0].Key, Version: lost[0].Version, Result: []byte("null")}))
-	r.text(r.API.ReleaseOnce(ctx, api.OnceDecision{Key: lost[1].Key, Version: lost[1].Version}))
+	r.text(r.API.Call(ctx, outcomeapi.SettleOnce, wire.WithBody(outcomeapi.OnceDecision{Key: lost[0].Key, Version: lost[0].Version, Result: []byte("null")})))
+	r.text(r.API.Call(ctx, outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: lost[1].Key, Version: lost[1].Version})))
 	again := r.lost(1)[0]
-	for want, in := range map[string]api.OnceDecision{
+	for want, in := range map[string]outcomeapi.OnceDecision{
 		"does not wait": {Key: lost[0].Key}, "has run again": {Key: again.Key}, again.Version: {Key: again.Key, Version: lost[1].Version},
 		"no such key": {Key: "signalbox/step/%/x/y"}, "always continues": {Key: again.Key, Version: again.Version, NoResend: true},
 	} {
-		_, err := r.API.ReleaseOnce(ctx, in)
+		_, err := r.API.Call(ctx, outcomeapi.ReleaseOnce, wire.WithBody(in))
 		kittest.WantText(t, fmt.Sprint(err), want)
 	}
-	r.text(r.API.SettleOnce(ctx, api.OnceDecision{Key: again.Key, Version: again.Version, Result: []byte("17")}))
+	r.text(r.API.Call(ctx, outcomeapi.SettleOnce, wire.WithBody(outcomeapi.OnceDecision{Key: again.Key, Version: again.Version, Result: []byte("17")})))
 	kittest.WantText(t, string(r.await("a/1 %", "done").Result), "null", "17")
 	r.wantCalls("charge charge charge")
 }
@@ -173,34 +186,34 @@ func TestAdminWarnsOfRemovedSteps(t *testing.T) {
 	}
 	with, without := code("pack"), code("other")
 	r.start("a")
-	r.text(r.API.Deploy(ctx, api.DeployRequest{Packages: without}))
-	added, err := r.API.Deploy(ctx, api.DeployRequest{Packages: with})
+	r.text(r.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: without})))
+	added, err := r.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: with}))
 	kittest.WantNoText(t, r.text(added, err), "open runs")
 	warned := func(v any, err error) {
 		t.Helper()
 		if got := r.text(v, err); strings.Count(got, "removes the service pack, which open runs of flow need") != 1 {
 			t.Errorf("got %s, want one warning", got)
 		}
-		r.text(r.API.Deploy(ctx, api.DeployRequest{Packages: with}))
+		r.text(r.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: with})))
 	}
-	warned(r.API.Check(ctx, api.CheckRequest{Packages: without}))
-	warned(r.API.Plan(ctx, api.PlanRequest{Documents: []api.Document{}, Packages: without}))
+	warned(r.API.List(ctx, serviceapi.CheckPackages, wire.WithBody(serviceapi.CheckRequest{Packages: without})))
+	warned(r.API.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: []projectapi.Document{}, Packages: without})))
 	for _, dryRun := range []bool{true, false} {
-		warned(r.API.Revert(ctx, api.RevertRequest{Revision: added.Revision, DryRun: dryRun}))
-		warned(r.API.Rollback(ctx, api.RollbackRequest{Revision: added.Revision - 1, DryRun: dryRun}))
+		warned(r.API.Call(ctx, promotionapi.Revert, wire.WithBody(promotionapi.RevertRequest{Revision: added.Revision, DryRun: dryRun})))
+		warned(r.API.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: added.Revision - 1, DryRun: dryRun})))
 	}
-	warned(r.API.Deploy(ctx, api.DeployRequest{Packages: without}))
-	warned(r.API.Apply(ctx, api.ApplyRequest{Documents: []api.Document{}, Packages: without}))
-	promotion := api.MergeRequest{Packages: without, Answers: api.MergeAnswers{Take: []string{"all"}}}
-	warned(r.API.PlanMerge(ctx, promotion))
-	warned(r.API.Merge(ctx, promotion))
-	def, err := r.API.Definition(ctx, "service", "pack")
+	warned(r.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: without})))
+	warned(r.API.Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{}, Packages: without})))
+	promotion := promotionapi.MergeRequest{Packages: without, Answers: promotionapi.MergeAnswers{Take: []string{"all"}}}
+	warned(r.API.Call(ctx, promotionapi.PlanMerge, wire.WithBody(promotion)))
+	warned(r.API.Call(ctx, promotionapi.MergeOp, wire.WithBody(promotion)))
+	def, err := r.API.Call(ctx, definitionapi.ShowDefinition, definitionapi.Key{Kind: "service", Name: "pack"})
 	r.text(nil, err)
 	warned(r.API.DeleteDefinition(ctx, def, ""))
 
 	r.approve("a")
 	r.await("a", "done")
-	kittest.WantNoText(t, r.text(r.API.Deploy(ctx, api.DeployRequest{Packages: without})), "open runs")
+	kittest.WantNoText(t, r.text(r.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: without}))), "open runs")
 }
 
 func TestRedactionAtTheStartStays(t *testing.T) {
@@ -239,5 +252,5 @@ export const flow = workflow({ name: "flow", id: (o) => o.no, run(w) { w.wait("g
 	r.Deploy("flows", fmt.Sprintf(code, "pack"))
 	r.start("1")
 	renamed := api.NewPackage("flows", map[string][]byte{"main.ts": fmt.Appendf(nil, code, "box")})
-	kittest.WantText(t, r.text(r.API.Check(t.Context(), api.CheckRequest{Packages: []api.Package{renamed}})), "removes the service pack")
+	kittest.WantText(t, r.text(r.API.List(t.Context(), serviceapi.CheckPackages, wire.WithBody(serviceapi.CheckRequest{Packages: []api.Package{renamed}}))), "removes the service pack")
 }

@@ -11,10 +11,13 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -92,10 +95,10 @@ func (c *carrier) invoke(service, input string) {
 	kittest.Must(c.API.Invoke(c.T.Context(), service, []byte(input), ""))(c.T)
 }
 
-func (c *carrier) awaitRun(id string, holds func(api.WorkflowRunDetail) bool) {
+func (c *carrier) awaitRun(id string, holds func(workflowapi.WorkflowRunDetail) bool) {
 	c.T.Helper()
 	testkit.Succeeds(c.T, func() error {
-		if run, err := c.API.WorkflowRun(c.T.Context(), "labels", id); err != nil || !holds(run) {
+		if run, err := c.API.Call(c.T.Context(), workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: "labels", ID: id}); err != nil || !holds(run) {
 			return fmt.Errorf("got the run %+v: %w", run, err)
 		}
 		return nil
@@ -104,13 +107,13 @@ func (c *carrier) awaitRun(id string, holds func(api.WorkflowRunDetail) bool) {
 
 func (c *carrier) awaitState(id string, state odb.WorkflowState) {
 	c.T.Helper()
-	c.awaitRun(id, func(r api.WorkflowRunDetail) bool { return r.State == string(state) })
+	c.awaitRun(id, func(r workflowapi.WorkflowRunDetail) bool { return r.State == string(state) })
 }
 
 // awaitWaiting waits until a run's only pending step is ready, after so many attempts.
 func (c *carrier) awaitWaiting(id, service string, attempts int) {
 	c.T.Helper()
-	c.awaitRun(id, func(r api.WorkflowRunDetail) bool {
+	c.awaitRun(id, func(r workflowapi.WorkflowRunDetail) bool {
 		return len(r.Pending) == 1 && r.Pending[0].Service == service && r.Pending[0].Status == "ready" && r.Pending[0].Attempts == attempts
 	})
 }
@@ -119,9 +122,9 @@ func (c *carrier) awaitWaiting(id, service string, attempts int) {
 func (c *carrier) awaitLabels(want int) {
 	c.T.Helper()
 	testkit.Eventually(c.T, "all runs have ended", func() bool {
-		return len(kittest.Must(c.API.WorkflowRuns(c.T.Context(), api.WorkflowQuery{State: string(odb.WorkflowRunning), Limit: 1}))(c.T).Items) == 0
+		return len(kittest.Must(c.API.Call(c.T.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{State: string(odb.WorkflowRunning), Limit: 1}))(c.T).Items) == 0
 	})
-	if parked := kittest.Must(c.API.WorkflowRuns(c.T.Context(), api.WorkflowQuery{State: string(odb.WorkflowParked)}))(c.T).Items; len(parked) > 0 {
+	if parked := kittest.Must(c.API.Call(c.T.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{State: string(odb.WorkflowParked)}))(c.T).Items; len(parked) > 0 {
 		c.T.Errorf("%d runs are parked, such as %+v", len(parked), parked[0])
 	}
 	printed := c.paths("/print")
@@ -134,7 +137,7 @@ func (c *carrier) awaitLabels(want int) {
 func TestStepsShareARateLimit(t *testing.T) {
 	const runs = 40
 	c := newCarrier(t, "rate_limit: {requests: 10}", "3s")
-	token := c.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	token := c.JoinToken(joinapi.CreateJoinToken{Uses: 2}).Token
 	kittest.AwaitMembers(t, c.Node, nodetest.Join(t, "second", token), nodetest.Join(t, "third", token))
 	c.invoke("label.start", fmt.Sprint(runs))
 	testkit.Eventually(t, "the backlog is being delivered", func() bool { return len(c.paths("/read")) >= 3 })
@@ -164,16 +167,16 @@ func TestStepsWaitForAThrottledPartner(t *testing.T) {
 	c.invoke("labels", `{"id":"other","undo":"label.release","skip":true}`)
 	c.awaitState("other", odb.WorkflowDone)
 	for _, id := range []string{"early", "late"} {
-		cancel := api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "labels", ID: id}}}
-		kittest.Must(c.API.ActOnWorkflowRuns(t.Context(), api.RunCancel, cancel))(t)
+		cancel := workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: "labels", ID: id}}}
+		kittest.Must(c.API.ActOnWorkflowRuns(t.Context(), workflowapi.RunCancel, cancel))(t)
 		c.awaitState(id, odb.WorkflowCancelled)
 	}
-	kittest.Must(c.API.SetRotation(t.Context(), "test", odb.Draining))(t)
+	kittest.Must(c.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody("test", nodeapi.SetRotation{Rotation: odb.Draining})))(t)
 	testkit.Eventually(t, "the drain ends", func() bool {
-		work := kittest.Must(c.API.Nodes(t.Context()))(t)[0].Work
+		work := kittest.Must(c.API.List(t.Context(), statusapi.ListNodes, wire.None{}))(t)[0].Work
 		return work != nil && work.Count == 0
 	})
-	kittest.Must(c.API.SetRotation(t.Context(), "test", odb.Online))(t)
+	kittest.Must(c.API.Call(t.Context(), nodeapi.SetRotationOp, wire.WithNameAndBody("test", nodeapi.SetRotation{Rotation: odb.Online})))(t)
 	if started, revoked := c.paths("/start"), c.paths("/revoke"); len(started) != 1 || len(revoked) > 0 {
 		t.Errorf("during the hold, the partner received %q and %q", started, revoked)
 	}
@@ -204,7 +207,7 @@ func TestSOAPFaultOfAStep(t *testing.T) {
 	cases := map[string]struct{ code, detail, want string }{
 		"client":     {"Client", "", "failed"},
 		"declared":   {"Server", `<s:OutOfStock xmlns:s="urn:stock">none</s:OutOfStock>`, "failed"},
-		"undeclared": {"Server", "<Trace>at line 3</Trace>", api.ParkedUnknown},
+		"undeclared": {"Server", "<Trace>at line 3</Trace>", workflowapi.ParkedUnknown},
 	}
 	var requests atomic.Int64
 	url := kittest.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -5,9 +5,9 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 func TestOpenRunsStayOnTheirVersion(t *testing.T) {
@@ -18,10 +18,10 @@ func TestOpenRunsStayOnTheirVersion(t *testing.T) {
 		r.await(id, "waiting")
 	}
 	r.deployFlow(`w.step("first", "shop.ship", o); ` + order)
-	kittest.WantText(t, r.try(api.RunMigrate, "moves", api.WorkflowAction{}).Detail, `was step "reserve"`, `requests step "first"`)
+	kittest.WantText(t, r.try(workflowapi.RunMigrate, "moves", workflowapi.WorkflowAction{}).Detail, `was step "reserve"`, `requests step "first"`)
 	r.deployFlow(strings.Replace(order, "return w.step", "return 'new'; w.step", 1))
-	r.act(api.RunMigrate, "stays", api.WorkflowAction{DryRun: true})
-	r.act(api.RunMigrate, "moves", api.WorkflowAction{})
+	r.act(workflowapi.RunMigrate, "stays", workflowapi.WorkflowAction{DryRun: true})
+	r.act(workflowapi.RunMigrate, "moves", workflowapi.WorkflowAction{})
 	r.Deploy("shop", strings.Replace(steps, "r.json", "'current step'", 1))
 	if err := r.Stop(); err != nil {
 		t.Fatal(err)
@@ -39,18 +39,18 @@ func TestBadCodeParksWithoutUndo(t *testing.T) {
 	r := newRig(t, "")
 	r.Deploy("strict", `import { service, t } from "@signalbox/sdk"; export default service({ name: "strict", input: t.string(), handle() {} });`)
 	for id, c := range map[string]struct{ body, reason, problem string }{
-		"type error": {`return o.a.b`, api.ParkedCodeFailed, "main.ts:2"},
-		"clock":      {`return Date.now()`, api.ParkedCodeFailed, "w.now()"},
-		"duration":   {`w.sleep("400d")`, api.ParkedCodeFailed, "366 days"},
-		"bad input":  {`w.step("a", "strict", {})`, api.ParkedStepFailed, "the input of strict"},
-		"no service": {`w.step("a", "missing", o, { attempts: 1 })`, api.ParkedStepFailed, "not found"},
-		"result":     {`return "x".repeat(300000)`, api.ParkedTooLarge, "the limit is 262144"},
+		"type error": {`return o.a.b`, workflowapi.ParkedCodeFailed, "main.ts:2"},
+		"clock":      {`return Date.now()`, workflowapi.ParkedCodeFailed, "w.now()"},
+		"duration":   {`w.sleep("400d")`, workflowapi.ParkedCodeFailed, "366 days"},
+		"bad input":  {`w.step("a", "strict", {})`, workflowapi.ParkedStepFailed, "the input of strict"},
+		"no service": {`w.step("a", "missing", o, { attempts: 1 })`, workflowapi.ParkedStepFailed, "not found"},
+		"result":     {`return "x".repeat(300000)`, workflowapi.ParkedTooLarge, "the limit is 262144"},
 	} {
 		r.deployFlow(reserve + c.body)
 		r.start(id)
 		kittest.WantText(t, r.await(id, c.reason).Problem, c.problem)
 		r.deployFlow(reserve + `w.step("ship", "shop.ship", [w.now(), w.uuid()])`)
-		r.act(api.RunMigrate, id, api.WorkflowAction{})
+		r.act(workflowapi.RunMigrate, id, workflowapi.WorkflowAction{})
 		r.await(id, "done")
 		r.wantCalls("reserve ship")
 	}
@@ -58,7 +58,7 @@ func TestBadCodeParksWithoutUndo(t *testing.T) {
 	r.Deploy("flows", `import { workflow } from "@signalbox/sdk"; let calls = 0;
 export default workflow({ name: "flow", id: (o) => o.no, run(w) { for (;;) w.step("count", "signalbox.echo", ++calls) } });`)
 	r.start("state")
-	if run := r.await("state", api.ParkedNotDeterministic); string(run.Recorded.Input) == string(run.Requested.Input) {
+	if run := r.await("state", workflowapi.ParkedNotDeterministic); string(run.Recorded.Input) == string(run.Requested.Input) {
 		t.Errorf("recorded %+v and requested %+v, want different inputs", run.Recorded, run.Requested)
 	}
 }
@@ -72,8 +72,8 @@ func TestOversizedRunsCanBeCanceled(t *testing.T) {
 	})
 	for _, id := range []string{"result", "history"} {
 		r.start(id)
-		kittest.WantText(t, r.await(id, api.ParkedTooLarge).Problem, "the "+id)
-		r.act(api.RunCancel, id, api.WorkflowAction{})
+		kittest.WantText(t, r.await(id, workflowapi.ParkedTooLarge).Problem, "the "+id)
+		r.act(workflowapi.RunCancel, id, workflowapi.WorkflowAction{})
 		r.await(id, canceled)
 		r.wantCalls("reserve release")
 	}
@@ -87,15 +87,15 @@ func TestMigrationAdoptsUndoServices(t *testing.T) {
 		r.await(id, "waiting")
 	}
 	r.on("release", status(402))
-	r.act(api.RunCancel, "undoing", api.WorkflowAction{})
-	r.await("undoing", api.ParkedUndoFailed)
+	r.act(workflowapi.RunCancel, "undoing", workflowapi.WorkflowAction{})
+	r.await("undoing", workflowapi.ParkedUndoFailed)
 	for _, undo := range []string{`"shop.refund"`, "undefined"} {
 		r.deployFlow(strings.Replace(order, `"shop.release"`, undo, 1))
-		r.act(api.RunMigrate, "waiting", api.WorkflowAction{})
-		r.act(api.RunMigrate, "undoing", api.WorkflowAction{})
+		r.act(workflowapi.RunMigrate, "waiting", workflowapi.WorkflowAction{})
+		r.act(workflowapi.RunMigrate, "undoing", workflowapi.WorkflowAction{})
 	}
-	for id, action := range map[string]string{"waiting": api.RunCancel, "undoing": api.RunRetry} {
-		r.act(action, id, api.WorkflowAction{})
+	for id, action := range map[string]string{"waiting": workflowapi.RunCancel, "undoing": workflowapi.RunRetry} {
+		r.act(action, id, workflowapi.WorkflowAction{})
 		r.await(id, canceled)
 	}
 	r.wantCalls("reserve reserve release refund refund")

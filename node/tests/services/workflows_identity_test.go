@@ -13,10 +13,12 @@ import (
 	"github.com/coder/websocket"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func TestCorrelationIDNeverDeduplicates(t *testing.T) {
@@ -34,7 +36,7 @@ func TestCorrelationIDNeverDeduplicates(t *testing.T) {
 		s.send("/order", "keys", 200, cidHeader, cid, keyHeader, fmt.Sprint(i))
 		s.send("/queue", "queued", 202, cidHeader, cid)
 		s.text(s.API.Invoke(t.Context(), "order", []byte(orderBody("invoked")), cid))
-		s.text(s.API.RunJob(t.Context(), "nightly", []byte(orderBody("job"))))
+		s.text(s.API.Call(t.Context(), jobapi.RunJobOp, wire.WithNameAndBody("nightly", jobapi.RunJob{Payload: []byte(orderBody("job"))})))
 		testkit.Eventually(t, "the background work has run", func() bool { return s.count("receipt", "queued") > i && s.count("receipt", "job") > i })
 
 		internal := []string{"Signalbox-Hop-Id", "chosen", "Signalbox-Hop-Retry", "1"}
@@ -108,13 +110,13 @@ func TestResendRetainsTheIdentity(t *testing.T) {
 	cids := map[string]string{"order": s.fail("/order", "order"), "orders": s.failOnTopic("orders", "orders")}
 	s.on("receipt", status(http.StatusInternalServerError))
 	s.send("/queue", "queue", 202)
-	cids["queue"] = s.awaitFailure(func(m api.Message) bool { return m.Channel == "queue" }).CID
+	cids["queue"] = s.awaitFailure(func(m messageapi.Message) bool { return m.Channel == "queue" }).CID
 	for channel, cid := range cids {
 		resent := s.resend(cid)[0]
-		d, err := s.API.Definition(t.Context(), "channel", channel)
+		d, err := s.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: channel})
 		s.text(nil, err)
-		s.text(s.API.RenameDefinition(t.Context(), d, client.RenameDefinition{Name: channel + "-renamed"}))
-		attempts, err := s.API.Messages(t.Context(), api.MessageQuery{CID: resent.CID})
+		s.text(s.API.RenameDefinition(t.Context(), d, definitionapi.RenameDefinition{Name: channel + "-renamed"}))
+		attempts, err := s.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{CID: resent.CID})
 		s.text(nil, err)
 		s.resend(attempts.Items[0].ID) // although it has succeeded
 		s.wantBooked("receipt", channel, 3)
@@ -152,6 +154,6 @@ export default service({ name: "admit", handle(ctx) { ctx.invoke("order", { no: 
 	staged := filepath.Join(t.TempDir(), "order.json")
 	s.text(nil, os.WriteFile(staged, []byte(orderBody("file")), 0o600))
 	s.text(nil, os.Rename(staged, filepath.Join(inbox, "order.json")))
-	s.resend(s.awaitFailure(func(m api.Message) bool { return m.Channel == "files" }).ID)
+	s.resend(s.awaitFailure(func(m messageapi.Message) bool { return m.Channel == "files" }).ID)
 	s.wantBooked("pay", "file", 1)
 }

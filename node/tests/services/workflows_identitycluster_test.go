@@ -7,9 +7,10 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // beforeRequestIDs is the last release that identifies a request by its correlation ID.
@@ -63,10 +64,10 @@ func (s *shop) killDuringRequests(f *nodetest.Fleet, phase string, requests ...f
 // startedOn returns the node that has started the latest run.
 func (s *shop) startedOn(no string) (node string) {
 	s.T.Helper()
-	runs, err := s.API.WorkflowRuns(s.T.Context(), api.WorkflowQuery{Limit: 1})
+	runs, err := s.API.Call(s.T.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{Limit: 1})
 	s.text(nil, err)
 	testkit.Eventually(s.T, "the start of "+no+" is logged", func() bool {
-		page, _ := s.API.Messages(s.T.Context(), api.MessageQuery{Service: "pay", Key: "run=" + runs.Items[0].ID})
+		page, _ := s.API.Call(s.T.Context(), messageapi.ListMessages, messageapi.MessageQuery{Service: "pay", Key: "run=" + runs.Items[0].ID})
 		for _, m := range page.Items {
 			node = m.Node // the oldest is last
 		}
@@ -151,7 +152,7 @@ func TestIdentityAcrossAnUpgrade(t *testing.T) {
 	s.wantBooked("pay", "retried", 2)
 	s.wantBooked("scan", "parcel", 3)
 
-	s.text(s.API.ActOnWorkflowRuns(t.Context(), api.RunSignal, api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "pack", ID: "parcel"}}, Signal: "end"}))
+	s.text(s.API.ActOnWorkflowRuns(t.Context(), workflowapi.RunSignal, workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: "pack", ID: "parcel"}}, Signal: "end"}))
 	s.expireRuns()
 	s.resend(expired)
 	for _, no := range []string{"letter", "logged", "hook", "expired"} {

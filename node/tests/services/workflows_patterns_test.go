@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire/workflowapi"
 )
@@ -37,18 +36,18 @@ func TestApprovalWithDeclaredSignals(t *testing.T) {
 	r.Deploy("flows", approvalFlow+"\n// the run's own version decides")
 	kittest.WantText(t, send("1", "aproved", "null", 400), "[approved, rejected]")
 	kittest.WantText(t, send("1", "approved", `{"limit":"x"}`, 400), "/limit")
-	if out := r.try(api.RunSignal, "1", api.WorkflowAction{Signal: "approved"}); out.Code != "invalid" {
+	if out := r.try(workflowapi.RunSignal, "1", workflowapi.WorkflowAction{Signal: "approved"}); out.Code != "invalid" {
 		t.Errorf("a signal without its data: got %+v", out)
 	}
 	kittest.WantText(t, r.post("/status", `"1"`, 200), `"state":"waiting"`, `"ask":"Pay 1?"`)
 	kittest.WantText(t, send("1", "approved", `{"limit":1}`, 200), `"consumed":true`)
 	second := r.await("1", "approval")
 	kittest.WantText(t, send("1", "rejected", "2", 409), "workflow.conflict")
-	if out := r.try(api.RunSignal, "1", api.WorkflowAction{Signal: "rejected"}); out.Code != "conflict" {
+	if out := r.try(workflowapi.RunSignal, "1", workflowapi.WorkflowAction{Signal: "rejected"}); out.Code != "conflict" {
 		t.Errorf("a second response: got %+v", out)
 	}
-	ref := api.WorkflowRunRef{Workflow: "flow", ID: "1", Version: second.Version}
-	r.text(r.API.ActOnWorkflowRuns(t.Context(), api.RunSignal, api.WorkflowAction{Runs: []api.WorkflowRunRef{ref}, Signal: "rejected", Data: []byte("3")}))
+	ref := workflowapi.WorkflowRunRef{Workflow: "flow", ID: "1", Version: second.Version}
+	r.text(r.API.ActOnWorkflowRuns(t.Context(), workflowapi.RunSignal, workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{ref}, Signal: "rejected", Data: []byte("3")}))
 	r.await("1", "done")
 	kittest.WantText(t, r.wantCalls("charge")[0].body, `[{"limit":1},3]`)
 	kittest.WantText(t, r.post("/status", `"1"`, 200), `"finished":true`, `"result":{"did":"charge"}`)
@@ -74,31 +73,31 @@ func TestChildWorkflows(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, `w.step("reserve", "shop.reserve", o, { undo: "shop.release" });
   return w.step("ship", "shop.ship", w.child("payment", "item", o));`)
-	child := func(parent, want string) (run api.WorkflowRunDetail) {
+	child := func(parent, want string) (run workflowapi.WorkflowRunDetail) {
 		t.Helper()
 		testkit.Eventually(t, "the child of "+parent+" is "+want, func() bool {
-			if p, _ := r.API.WorkflowRun(t.Context(), "flow", parent); len(p.Children) == 1 {
-				run, _ = r.API.WorkflowRun(t.Context(), "item", p.Children[0].Run)
+			if p, _ := r.API.Call(t.Context(), workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: "flow", ID: parent}); len(p.Children) == 1 {
+				run, _ = r.API.Call(t.Context(), workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: "item", ID: p.Children[0].Run})
 			}
 			return run.State == want && run.Parent.ID == parent
 		})
 		return run
 	}
-	actOn := func(action string, run api.WorkflowRunDetail) api.WorkflowOutcome {
+	actOn := func(action string, run workflowapi.WorkflowRunDetail) workflowapi.WorkflowOutcome {
 		t.Helper()
-		out, err := r.API.ActOnWorkflowRuns(t.Context(), action, api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: run.Workflow, ID: run.ID}}})
+		out, err := r.API.ActOnWorkflowRuns(t.Context(), action, workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: run.Workflow, ID: run.ID}}})
 		r.text(nil, err)
 		return out[0]
 	}
 
 	r.start("missing")
-	kittest.WantText(t, r.await("missing", api.ParkedStepFailed).Problem, "no workflow item is deployed")
+	kittest.WantText(t, r.await("missing", workflowapi.ParkedStepFailed).Problem, "no workflow item is deployed")
 	r.Deploy("items", childFlow)
 	r.on("charge", disconnect)
-	r.act(api.RunRetry, "missing", api.WorkflowAction{})
+	r.act(workflowapi.RunRetry, "missing", workflowapi.WorkflowAction{})
 	parked := child("missing", "parked")
 	r.await("missing", "waiting")
-	actOn(api.RunRetry, parked)
+	actOn(workflowapi.RunRetry, parked)
 	r.await("missing", "done")
 	kittest.WantText(t, r.wantCalls("reserve charge charge ship")[3].body, "12345678901234567890")
 
@@ -108,14 +107,14 @@ func TestChildWorkflows(t *testing.T) {
 	if failed := child("declined", "failed"); failed.Reason != "child" || actOn(workflowapi.Rerun, failed).Changed {
 		t.Errorf("got the reason %q, want a child that only its parent can rerun", failed.Reason)
 	}
-	r.act(workflowapi.Rerun, "declined", api.WorkflowAction{})
+	r.act(workflowapi.Rerun, "declined", workflowapi.WorkflowAction{})
 	r.await("declined", "done")
 	r.wantCalls("reserve charge release reserve charge ship")
 
-	for action, want := range map[string]string{api.RunCancel: "reserve charge refund release", workflowapi.Close: "reserve charge"} {
+	for action, want := range map[string]string{workflowapi.RunCancel: "reserve charge refund release", workflowapi.Close: "reserve charge"} {
 		r.post("/start", fmt.Sprintf(`{"no":%q,"hold":true}`, action), http.StatusOK)
 		child(action, "waiting")
-		r.act(action, action, api.WorkflowAction{})
+		r.act(action, action, workflowapi.WorkflowAction{})
 		r.await(action, "cancelled") //nolint:misspell // the state's name
 		child(action, "cancelled")   //nolint:misspell // the state's name
 		r.wantCalls(want)

@@ -7,6 +7,8 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
 )
 
 func TestPythonWorkflowWithTypeScriptSteps(t *testing.T) {
@@ -21,7 +23,7 @@ def flow(w, o):
     w.step("reserve", "shop.reserve", o, undo="shop.release")
     w.wait("approved", timeout="3d")
     ` + last
-		r.text(r.API.Deploy(t.Context(), api.DeployRequest{Packages: []api.Package{api.NewPackage("flows", map[string][]byte{"flow.py": []byte(code)})}}))
+		r.text(r.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage("flows", map[string][]byte{"flow.py": []byte(code)})}})))
 	}
 	deploy(`return w.step("charge", "shop.charge", o)`)
 	r.start("old")

@@ -13,6 +13,9 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // socketSteps charges with Python's own libraries, in the way that the order's number names.
@@ -99,7 +102,7 @@ func TestPythonStepParksAfterUsingASocket(t *testing.T) {
 	t.Parallel()
 	r := newRigWith(t, nodetest.Options{Settings: map[string]string{"python": testkit.Python(t)}},
 		`w.step("charge", o.no === "typescript" ? "ts.charge" : "py.charge", o, { attempts: 2, delay: "1ms" });`)
-	r.text(r.API.Deploy(t.Context(), api.DeployRequest{Packages: []api.Package{api.NewPackage("py", map[string][]byte{"steps.py": []byte(socketSteps)})}}))
+	r.text(r.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage("py", map[string][]byte{"steps.py": []byte(socketSteps)})}})))
 	r.Deploy("ts", `import { service } from "@signalbox/sdk";
 export default service({ name: "ts.charge", handle(ctx, o) { ctx.invoke("py.post", o); throw new Error("a bug"); } });`)
 	plain, secure := httptest.NewServer(r.partner), httptest.NewTLSServer(r.partner)
@@ -110,7 +113,7 @@ export default service({ name: "ts.charge", handle(ctx, o) { ctx.invoke("py.post
 	r.text(r.API.Invoke(t.Context(), "py.open", []byte("{"+addresses+"}"), ""))
 
 	r.on("charge", disconnect) // the partner books the first charge, and drops the reply
-	const unknown, retried = api.ParkedUnknown, "step_failed"
+	const unknown, retried = workflowapi.ParkedUnknown, "step_failed"
 	for _, c := range []struct{ no, want, calls string }{
 		{"urllib", unknown, "charge"},
 		{"plain", unknown, "charge"},
@@ -141,7 +144,7 @@ func TestPythonStepRunsUntilItsCodeEnds(t *testing.T) {
 	t.Parallel()
 	log := new(testkit.Buffer)
 	r := newRigWith(t, nodetest.Options{Log: log, Settings: map[string]string{"python": testkit.Python(t)}}, `w.step("charge", o.service, o);`)
-	r.text(r.API.Deploy(t.Context(), api.DeployRequest{Packages: []api.Package{api.NewPackage("py", map[string][]byte{"steps.py": []byte(socketSteps)})}}))
+	r.text(r.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage("py", map[string][]byte{"steps.py": []byte(socketSteps)})}})))
 	partner := httptest.NewServer(r.partner)
 	defer partner.Close()
 	arrived, held := make(chan struct{}, 2), make(chan struct{})
@@ -157,10 +160,10 @@ func TestPythonStepRunsUntilItsCodeEnds(t *testing.T) {
 		<-arrived
 	}
 	testkit.Eventually(t, "the code has outlasted its timeout", func() bool { return strings.Contains(log.String(), "still running after its deadline") })
-	if run := kittest.Must(r.API.WorkflowRun(t.Context(), "flow", "py.late"))(t); run.State != "running" {
+	if run := kittest.Must(r.API.Call(t.Context(), workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: "flow", ID: "py.late"}))(t); run.State != "running" {
 		t.Errorf("got the state %s; want nothing to repair while the code is running", run.State)
 	}
 	release()
-	r.await("py.late", api.ParkedUnknown)
+	r.await("py.late", workflowapi.ParkedUnknown)
 	r.wantCalls("charge charge")
 }

@@ -11,12 +11,18 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
 // conflict applies an action that must change nothing, and checks the reason.
-func (r *rig) conflict(action, id string, a api.WorkflowAction, want string) {
+func (r *rig) conflict(action, id string, a workflowapi.WorkflowAction, want string) {
 	r.T.Helper()
 	if out := r.try(action, id, a); out.Changed || out.Code != api.CodeConflict || !strings.Contains(out.Detail, want) {
 		r.T.Fatalf("%s: got %+v, want a conflict with %q", action, out, want)
@@ -25,7 +31,7 @@ func (r *rig) conflict(action, id string, a api.WorkflowAction, want string) {
 
 func TestRerunRepeatsTheStepsWithNewMessageIDs(t *testing.T) {
 	t.Parallel()
-	r, none := newRig(t, order), api.WorkflowAction{}
+	r, none := newRig(t, order), workflowapi.WorkflowAction{}
 	approval := func(id string) string {
 		return r.post("/signal", fmt.Sprintf(`{"run":"a","name":"approved","id":%q}`, id), http.StatusOK)
 	}
@@ -39,7 +45,7 @@ func TestRerunRepeatsTheStepsWithNewMessageIDs(t *testing.T) {
 		for _, q := range r.wantCalls("reserve charge ship refund release") {
 			keys = append(keys, q.key)
 		}
-		dry := r.try(workflowapi.Rerun, "a", api.WorkflowAction{DryRun: true})
+		dry := r.try(workflowapi.Rerun, "a", workflowapi.WorkflowAction{DryRun: true})
 		kittest.WantText(t, r.text(dry, nil), `"changed":true`, "sent again with new IDs: approved")
 		r.await("a", "failed")
 		if attempt == 1 {
@@ -68,22 +74,22 @@ func TestRerunRepeatsTheStepsWithNewMessageIDs(t *testing.T) {
 
 func TestRerunChecksTheRecordsOfOnce(t *testing.T) {
 	t.Parallel()
-	r, none := newRig(t, `w.step("pay", "pay", o); w.fail("no");`), api.WorkflowAction{}
+	r, none := newRig(t, `w.step("pay", "pay", o); w.fail("no");`), workflowapi.WorkflowAction{}
 	r.Deploy("pay", `import { service } from "@signalbox/sdk";
 export const pay = service({ name: "pay", handle: (ctx, o: any) => ctx.once("pay:" + o.no, () => ctx.conn.http("partner").post("/pay", { json: o }).json) });`)
 	r.start("a")
 	r.await("a", "failed")
-	kittest.WantText(t, r.text(r.try(workflowapi.Rerun, "a", api.WorkflowAction{DryRun: true}), nil), "still have results", "pay:a", "a second time: pay")
-	r.text(r.API.ReleaseOnce(t.Context(), api.OnceDecision{Key: "pay:a", Force: true}))
-	kittest.WantNoText(t, r.text(r.try(workflowapi.Rerun, "a", api.WorkflowAction{DryRun: true}), nil), "ctx.once")
+	kittest.WantText(t, r.text(r.try(workflowapi.Rerun, "a", workflowapi.WorkflowAction{DryRun: true}), nil), "still have results", "pay:a", "a second time: pay")
+	r.text(r.API.Call(t.Context(), outcomeapi.ReleaseOnce, wire.WithBody(outcomeapi.OnceDecision{Key: "pay:a", Force: true})))
+	kittest.WantNoText(t, r.text(r.try(workflowapi.Rerun, "a", workflowapi.WorkflowAction{DryRun: true}), nil), "ctx.once")
 
 	r.on("pay", disconnect)
 	r.start("b")
-	r.await("b", api.ParkedUnknown)
-	r.act(api.RunSettle, "b", api.WorkflowAction{Fail: "given up"})
+	r.await("b", workflowapi.ParkedUnknown)
+	r.act(workflowapi.RunSettle, "b", workflowapi.WorkflowAction{Fail: "given up"})
 	r.await("b", "failed")
 	testkit.Eventually(t, "the unknown outcome prevents a rerun", func() bool {
-		return strings.Contains(r.try(workflowapi.Rerun, "b", api.WorkflowAction{DryRun: true}).Detail, "pay:b")
+		return strings.Contains(r.try(workflowapi.Rerun, "b", workflowapi.WorkflowAction{DryRun: true}).Detail, "pay:b")
 	})
 	r.conflict(workflowapi.Rerun, "b", none, "settle or release it first")
 	r.wantCalls("pay pay")
@@ -91,7 +97,7 @@ export const pay = service({ name: "pay", handle: (ctx, o: any) => ctx.once("pay
 
 func TestCloseUndoesNothing(t *testing.T) {
 	t.Parallel()
-	r, none := newRig(t, order), api.WorkflowAction{}
+	r, none := newRig(t, order), workflowapi.WorkflowAction{}
 	running, finish := make(chan struct{}), make(chan struct{})
 	r.on("charge", func(w http.ResponseWriter, _ *http.Request) {
 		close(running)
@@ -110,7 +116,7 @@ func TestCloseUndoesNothing(t *testing.T) {
 
 	r.start("unknown")
 	r.approve("unknown")
-	r.await("unknown", api.ParkedUnknown)
+	r.await("unknown", workflowapi.ParkedUnknown)
 	kittest.WantText(t, r.text(r.try(workflowapi.Close, "unknown", none), nil), `"changed":true`, "may have happened")
 	r.conflict(workflowapi.Rerun, "unknown", none, "may have happened")
 	r.wantCalls("reserve charge")
@@ -129,7 +135,7 @@ func TestCloseUndoesNothing(t *testing.T) {
 
 func TestMigrateAdoptsOptions(t *testing.T) {
 	t.Parallel()
-	r, none := newRig(t, strings.Replace(order, `"3d"`, `"1h"`, 1)), api.WorkflowAction{}
+	r, none := newRig(t, strings.Replace(order, `"3d"`, `"1h"`, 1)), workflowapi.WorkflowAction{}
 	due := func(id string, want time.Duration) {
 		t.Helper()
 		if left := time.Until(r.await(id, "waiting").Due); (left - want).Abs() > 10*time.Minute {
@@ -140,20 +146,20 @@ func TestMigrateAdoptsOptions(t *testing.T) {
 		r.start(id)
 		r.await(id, "waiting")
 	}
-	month := api.WorkflowAction{Until: time.Now().Add(30 * 24 * time.Hour)}
+	month := workflowapi.WorkflowAction{Until: time.Now().Add(30 * 24 * time.Hour)}
 	r.act(workflowapi.Extend, "extended", month)
 	r.conflict(workflowapi.Extend, "extended", month, "choose a later time")
 	r.deployFlow(strings.Replace(order, `lost: "again", `, "", 1))
-	kittest.WantText(t, r.try(api.RunMigrate, "a", api.WorkflowAction{DryRun: true}).Detail, "lost=park", "the deadline")
+	kittest.WantText(t, r.try(workflowapi.RunMigrate, "a", workflowapi.WorkflowAction{DryRun: true}).Detail, "lost=park", "the deadline")
 	due("a", time.Hour)
-	r.act(api.RunMigrate, "a", none)
+	r.act(workflowapi.RunMigrate, "a", none)
 	due("a", 72*time.Hour)
-	kittest.WantText(t, r.try(api.RunMigrate, "extended", none).Warning, "which an operator has set")
+	kittest.WantText(t, r.try(workflowapi.RunMigrate, "extended", none).Warning, "which an operator has set")
 	due("extended", 30*24*time.Hour)
 
 	r.on("release", disconnect)
-	r.act(api.RunCancel, "a", none)
-	r.await("a", api.ParkedUnknown)
+	r.act(workflowapi.RunCancel, "a", none)
+	r.await("a", workflowapi.ParkedUnknown)
 	r.wantCalls("reserve reserve release")
 }
 
@@ -165,7 +171,7 @@ func TestMigrateMovesRunsToANewName(t *testing.T) {
 		source := `import { service, workflow } from "@signalbox/sdk";
 export const flow = workflow({ name: "` + name + `", run(w, o) { ` + order + ` } });
 export const hook = service({ name: "hook", handle: (ctx, o) => ctx.invoke("` + name + `", o) });`
-		return r.text(r.API.Deploy(ctx, api.DeployRequest{Packages: []api.Package{api.NewPackage("renamed", map[string][]byte{"main.ts": []byte(source)})}}))
+		return r.text(r.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage("renamed", map[string][]byte{"main.ts": []byte(source)})}})))
 	}
 	deploy("old")
 	r.Apply("kind: channel\nname: hook\nspec: {method: POST, path: /hook, service: hook}")
@@ -173,14 +179,14 @@ export const hook = service({ name: "hook", handle: (ctx, o) => ctx.invoke("` + 
 		return r.Do(http.MethodPost, "/hook", `{"no":"a"}`, "Content-Type", "application/json", "Idempotency-Key", "1").Body
 	}
 	deliver()
-	var runs api.List[api.WorkflowRun]
+	var runs api.List[workflowapi.WorkflowRun]
 	testkit.Eventually(t, "the run waits", func() bool {
-		runs, _ = r.API.WorkflowRuns(ctx, api.WorkflowQuery{Workflow: "old", State: "waiting"})
+		runs, _ = r.API.Call(ctx, workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{Workflow: "old", State: "waiting"})
 		return len(runs.Items) == 1
 	})
 	id := runs.Items[0].ID
 	move := func(from, to string) string {
-		return r.text(r.API.ActOnWorkflowRuns(ctx, api.RunMigrate, api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: from, ID: id}}, To: to}))
+		return r.text(r.API.ActOnWorkflowRuns(ctx, workflowapi.RunMigrate, workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: from, ID: id}}, To: to}))
 	}
 	kittest.WantText(t, deploy("new"), "removes the workflow old, which has 1 open run")
 	kittest.WantText(t, move("old", "new"), `"changed":true`, `"state":"waiting"`)
@@ -210,17 +216,17 @@ func TestMigrateMovesParentsAndChildren(t *testing.T) {
 		source += `export const ` + name + ` = workflow({ name: "` + name + `", id: (o) => o.no, run(w, o) { ` + body + ` } });`
 	}
 	r.Deploy("flows", source)
-	await := func(workflow, id, want string) (run api.WorkflowRunDetail) {
+	await := func(workflow, id, want string) (run workflowapi.WorkflowRunDetail) {
 		t.Helper()
 		testkit.Eventually(t, workflow+" "+id+" is "+want, func() bool {
-			run, _ = r.API.WorkflowRun(ctx, workflow, id)
+			run, _ = r.API.Call(ctx, workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: workflow, ID: id})
 			return run.State == want
 		})
 		return run
 	}
-	act := func(action, workflow, id string, a api.WorkflowAction) {
+	act := func(action, workflow, id string, a workflowapi.WorkflowAction) {
 		t.Helper()
-		a.Runs = []api.WorkflowRunRef{{Workflow: workflow, ID: id}}
+		a.Runs = []workflowapi.WorkflowRunRef{{Workflow: workflow, ID: id}}
 		kittest.WantText(t, r.text(r.API.ActOnWorkflowRuns(ctx, action, a)), `"changed":true`)
 	}
 	// moveTree starts a run, and moves it and its first child.
@@ -230,22 +236,22 @@ func TestMigrateMovesParentsAndChildren(t *testing.T) {
 		for _, c := range children {
 			await("item", c.Run, "waiting")
 		}
-		act(api.RunMigrate, "item", children[0].Run, api.WorkflowAction{To: "item2"})
-		act(api.RunMigrate, "flow", id, api.WorkflowAction{To: "flow2"})
+		act(workflowapi.RunMigrate, "item", children[0].Run, workflowapi.WorkflowAction{To: "item2"})
+		act(workflowapi.RunMigrate, "flow", id, workflowapi.WorkflowAction{To: "flow2"})
 		return children[0].Run, children[1].Run
 	}
 	moved, other := moveTree("a")
-	act(workflowapi.Extend, "item2", moved, api.WorkflowAction{Until: time.Now().Add(48 * time.Hour)})
+	act(workflowapi.Extend, "item2", moved, workflowapi.WorkflowAction{Until: time.Now().Add(48 * time.Hour)})
 	if run := await("item2", moved, "waiting"); run.Reason != "approval" || run.Ask != "Go?" {
 		t.Errorf("got the reason %q and the question %q, want the approval to remain", run.Reason, run.Ask)
 	}
-	act(api.RunSignal, "item2", moved, api.WorkflowAction{Signal: "go"})
-	act(api.RunSignal, "item", other, api.WorkflowAction{Signal: "go"})
+	act(workflowapi.RunSignal, "item2", moved, workflowapi.WorkflowAction{Signal: "go"})
+	act(workflowapi.RunSignal, "item", other, workflowapi.WorkflowAction{Signal: "go"})
 	await("flow2", "a", "done")
 	r.wantCalls("charge charge ship")
 
 	moveTree("b")
-	act(api.RunCancel, "flow2", "b", api.WorkflowAction{})
+	act(workflowapi.RunCancel, "flow2", "b", workflowapi.WorkflowAction{})
 	await("flow2", "b", string(odb.WorkflowCancelled))
 	r.wantCalls("charge charge refund refund")
 }
@@ -263,28 +269,28 @@ export const sale = workflow({ name: "sale", input: Order, run(w, o) { w.step("h
 		return []api.Package{api.NewPackage("sales", map[string][]byte{"main.ts": []byte(source)})}
 	}
 	strict := code("currency: t.string()")
-	first, err := r.API.Deploy(ctx, api.DeployRequest{Packages: strict})
+	first, err := r.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: strict}))
 	r.text(first, err)
-	second, err := r.API.Deploy(ctx, api.DeployRequest{Packages: code("")})
+	second, err := r.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: code("")}))
 	r.text(second, err)
 	r.Apply("kind: channel\nname: sale\nspec: {method: POST, path: /sale, service: sale}")
 	r.post("/sale", `{"no":"a"}`, http.StatusOK)
 	r.post("/sale", `{"no":"b"}`, http.StatusOK)
 	testkit.Eventually(t, "the runs wait", func() bool {
-		runs, _ := r.API.WorkflowRuns(ctx, api.WorkflowQuery{Workflow: "sale", State: "waiting"})
+		runs, _ := r.API.Call(ctx, workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{Workflow: "sale", State: "waiting"})
 		return len(runs.Items) == 2
 	})
-	kittest.WantNoText(t, r.text(r.API.Check(ctx, api.CheckRequest{Packages: code("currency: t.optional(t.string())")})), "open runs")
+	kittest.WantNoText(t, r.text(r.API.List(ctx, serviceapi.CheckPackages, wire.WithBody(serviceapi.CheckRequest{Packages: code("currency: t.optional(t.string())")}))), "open runs")
 	warned := func(v any, err error) {
 		t.Helper()
 		got := r.text(v, err)
 		kittest.WantText(t, got, "the inputs of 2 of 2 open runs fail", "2 of 2 open runs have a step or undo that fails the new input schema of free", "2 of 2 open runs may still call bill")
 		kittest.WantText(t, got, "2 of 2 open runs may still call hold") // its recorded input fails
 	}
-	warned(r.API.Check(ctx, api.CheckRequest{Packages: strict}))
-	warned(r.API.Plan(ctx, api.PlanRequest{Documents: []api.Document{}, Packages: strict}))
-	warned(r.API.PlanMerge(ctx, api.MergeRequest{Packages: strict, Answers: api.MergeAnswers{Take: []string{"all"}}}))
-	warned(r.API.Rollback(ctx, api.RollbackRequest{Revision: first.Revision, DryRun: true}))
-	warned(r.API.Revert(ctx, api.RevertRequest{Revision: second.Revision, DryRun: true}))
-	warned(r.API.Deploy(ctx, api.DeployRequest{Packages: strict}))
+	warned(r.API.List(ctx, serviceapi.CheckPackages, wire.WithBody(serviceapi.CheckRequest{Packages: strict})))
+	warned(r.API.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: []projectapi.Document{}, Packages: strict})))
+	warned(r.API.Call(ctx, promotionapi.PlanMerge, wire.WithBody(promotionapi.MergeRequest{Packages: strict, Answers: promotionapi.MergeAnswers{Take: []string{"all"}}})))
+	warned(r.API.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: first.Revision, DryRun: true})))
+	warned(r.API.Call(ctx, promotionapi.Revert, wire.WithBody(promotionapi.RevertRequest{Revision: second.Revision, DryRun: true})))
+	warned(r.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: strict})))
 }

@@ -5,8 +5,6 @@ import (
 	"path/filepath"
 	"testing"
 
-	"signalbox.internal/node/admin/client"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
@@ -28,16 +26,16 @@ func TestRestoredRunAsksAboutItsChild(t *testing.T) {
 	_, err = db.PauseWorkflowRuns(ctx) // as a restore does
 	r.text(nil, errors.Join(err, db.Close()))
 
-	withoutConfirm := api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "flow", ID: "parent"}}}
-	r.text(client.Call(ctx, r.API, workflowapi.ResumeWorkflowRuns, wire.Body[api.WorkflowAction]{Body: withoutConfirm}))
+	withoutConfirm := workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: "flow", ID: "parent"}}}
+	r.text(r.API.Call(ctx, workflowapi.ResumeWorkflowRuns, wire.WithBody(withoutConfirm)))
 	r.approve("parent")
-	kittest.WantText(t, r.text(r.await("parent", api.ParkedUnknown), nil), "workflow.restored")
-	kittest.WantNoText(t, r.text(r.API.WorkflowRuns(ctx, api.WorkflowQuery{})), `"id":"child"`)
+	kittest.WantText(t, r.text(r.await("parent", workflowapi.ParkedUnknown), nil), "workflow.restored")
+	kittest.WantNoText(t, r.text(r.API.Call(ctx, workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{})), `"id":"child"`)
 
-	r.act(api.RunRetry, "parent", api.WorkflowAction{})
-	kittest.WantText(t, r.text(r.await("child", api.ParkedUnknown), nil), "workflow.restored")
+	r.act(workflowapi.RunRetry, "parent", workflowapi.WorkflowAction{})
+	kittest.WantText(t, r.text(r.await("child", workflowapi.ParkedUnknown), nil), "workflow.restored")
 	r.wantCalls("")
-	r.act(api.RunRetry, "child", api.WorkflowAction{})
+	r.act(workflowapi.RunRetry, "child", workflowapi.WorkflowAction{})
 	r.await("child", "done")
 	r.wantCalls("charge")
 }

@@ -7,8 +7,12 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/topicapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -16,15 +20,15 @@ import (
 func (s *shop) expireRuns() {
 	s.T.Helper()
 	testkit.Eventually(s.T, "all runs have finished", func() bool {
-		open, err := s.API.WorkflowRuns(s.T.Context(), api.WorkflowQuery{State: "open"})
+		open, err := s.API.Call(s.T.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{State: "open"})
 		return err == nil && len(open.Items) == 0
 	})
 	db, err := sql.Open("sqlite3", "file:"+strings.TrimPrefix(s.dsn, "sqlite:")+"?_pragma=busy_timeout(60000)")
 	s.text(nil, err)
 	defer db.Close()
 	s.text(db.Exec("UPDATE odb_workflow_run SET started_us = started_us - ?1, updated_us = updated_us - ?1", (91 * 24 * time.Hour).Microseconds()))
-	s.text(s.API.FreeStorage(s.T.Context()))
-	kittest.WantText(s.T.(*testing.T), s.text(s.API.WorkflowRuns(s.T.Context(), api.WorkflowQuery{})), `"items":[]`)
+	s.text(s.API.Call(s.T.Context(), placementapi.FreeStorage, wire.None{}))
+	kittest.WantText(s.T.(*testing.T), s.text(s.API.Call(s.T.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{})), `"items":[]`)
 }
 
 // retainedRecords returns what failed messages retain.
@@ -45,8 +49,8 @@ func TestUnresolvedMessageOutlivesItsRuns(t *testing.T) {
 			s.send("/order", "succeeded", 200, keyHeader, "k")
 			if recorded { // this message has only found the run of another
 				s.on("receipt", status(500))
-				s.text(s.API.Publish(t.Context(), "both", api.Publish{ID: "second", Body: []byte(orderBody("signals"))}))
-				s.awaitFailure(func(m api.Message) bool { return m.Source == "second" })
+				s.text(s.API.Call(t.Context(), topicapi.PublishOp, wire.WithNameAndBody("both", topicapi.Publish{ID: "second", Body: []byte(orderBody("signals"))})))
+				s.awaitFailure(func(m messageapi.Message) bool { return m.Source == "second" })
 				s.on("receipt")
 			}
 			for _, o := range s.retainedRecords() {
@@ -60,7 +64,7 @@ func TestUnresolvedMessageOutlivesItsRuns(t *testing.T) {
 
 			if recorded {
 				kittest.WantText(t, s.send("/order", "request", 200, keyHeader, "k").Body, `"state":"deleted"`, `"started":false`)
-				s.text(s.API.Resend(t.Context(), api.Resend{IDs: []string{s.awaitFailure(func(m api.Message) bool { return m.Source == "second" }).ID}}))
+				s.text(s.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{s.awaitFailure(func(m messageapi.Message) bool { return m.Source == "second" }).ID}})))
 			}
 			for _, cid := range cids {
 				s.resend(cid)
@@ -68,7 +72,7 @@ func TestUnresolvedMessageOutlivesItsRuns(t *testing.T) {
 			s.wantBooked("pay", "letter", 1)
 			s.wantBooked("pay", "request", 1)
 			s.wantBooked("scan", "signals", scans)
-			kittest.WantText(t, s.text(s.API.WorkflowRuns(t.Context(), api.WorkflowQuery{})), `"items":[]`)
+			kittest.WantText(t, s.text(s.API.Call(t.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{})), `"items":[]`)
 
 			s.send("/order", "succeeded", 200, keyHeader, "k") // its ID has expired with its run
 			s.wantBooked("pay", "succeeded", 2)

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // steps posts the input of shop.NAME to /NAME of the partner. The status 402 is a rejection.
@@ -126,10 +126,10 @@ func (r *rig) start(id string) {
 }
 
 // await returns a run once it has a state, or is parked for a reason.
-func (r *rig) await(id, want string) (run api.WorkflowRunDetail) {
+func (r *rig) await(id, want string) (run workflowapi.WorkflowRunDetail) {
 	r.T.Helper()
 	testkit.Succeeds(r.T, func() (err error) {
-		if run, err = r.API.WorkflowRun(r.T.Context(), "flow", id); err == nil && run.State != want && run.Reason != want {
+		if run, err = r.API.Call(r.T.Context(), workflowapi.ShowWorkflowRun, workflowapi.ShowWorkflowRunInput{Workflow: "flow", ID: id}); err == nil && run.State != want && run.Reason != want {
 			text, _ := json.Marshal(run)
 			err = fmt.Errorf("want %s, got %.2000s", want, text)
 		}
@@ -138,9 +138,9 @@ func (r *rig) await(id, want string) (run api.WorkflowRunDetail) {
 	return run
 }
 
-func (r *rig) try(action, id string, a api.WorkflowAction) api.WorkflowOutcome {
+func (r *rig) try(action, id string, a workflowapi.WorkflowAction) workflowapi.WorkflowOutcome {
 	r.T.Helper()
-	a.Runs = []api.WorkflowRunRef{{Workflow: "flow", ID: id}}
+	a.Runs = []workflowapi.WorkflowRunRef{{Workflow: "flow", ID: id}}
 	out, err := r.API.ActOnWorkflowRuns(r.T.Context(), action, a)
 	if err != nil {
 		r.T.Fatal(err)
@@ -148,7 +148,7 @@ func (r *rig) try(action, id string, a api.WorkflowAction) api.WorkflowOutcome {
 	return out[0]
 }
 
-func (r *rig) act(action, id string, a api.WorkflowAction) {
+func (r *rig) act(action, id string, a workflowapi.WorkflowAction) {
 	r.T.Helper()
 	if out := r.try(action, id, a); !out.Changed {
 		r.T.Fatalf("%s: %+v", action, out)
@@ -157,7 +157,7 @@ func (r *rig) act(action, id string, a api.WorkflowAction) {
 
 func (r *rig) approve(id string) {
 	r.T.Helper()
-	r.act(api.RunSignal, id, api.WorkflowAction{Signal: "approved"})
+	r.act(workflowapi.RunSignal, id, workflowapi.WorkflowAction{Signal: "approved"})
 }
 
 // wantCalls compares the names of the partner's requests since the last comparison, and returns them.

@@ -12,8 +12,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/topicapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -118,14 +121,14 @@ func (s *shop) fail(path, no string, headers ...string) string {
 func (s *shop) failOnTopic(topic, no string) string {
 	s.T.Helper()
 	s.on("receipt", status(http.StatusInternalServerError))
-	s.text(s.API.Publish(s.T.Context(), topic, api.Publish{ID: no, Body: []byte(orderBody(no))}))
-	return s.awaitFailure(func(m api.Message) bool { return m.Source == no }).CID
+	s.text(s.API.Call(s.T.Context(), topicapi.PublishOp, wire.WithNameAndBody(topic, topicapi.Publish{ID: no, Body: []byte(orderBody(no))})))
+	return s.awaitFailure(func(m messageapi.Message) bool { return m.Source == no }).CID
 }
 
-func (s *shop) awaitFailure(matches func(api.Message) bool) (found api.Message) {
+func (s *shop) awaitFailure(matches func(messageapi.Message) bool) (found messageapi.Message) {
 	s.T.Helper()
 	testkit.Eventually(s.T, "the message has failed", func() bool {
-		page, _ := s.API.Messages(s.T.Context(), api.MessageQuery{Unresolved: true})
+		page, _ := s.API.Call(s.T.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true})
 		i := slices.IndexFunc(page.Items, matches)
 		if i >= 0 {
 			found = page.Items[i]
@@ -136,10 +139,10 @@ func (s *shop) awaitFailure(matches func(api.Message) bool) (found api.Message) 
 }
 
 // resend resends a message, or the failed messages with a correlation ID, and expects success.
-func (s *shop) resend(id string) []api.Resent {
+func (s *shop) resend(id string) []messageapi.Resent {
 	s.T.Helper()
-	out, err := s.API.Resend(s.T.Context(), api.Resend{IDs: []string{id}, Key: fmt.Sprint(time.Now().UnixNano())})
-	if err != nil || slices.ContainsFunc(out.Items, func(r api.Resent) bool { return r.Outcome != "done" }) {
+	out, err := s.API.Call(s.T.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{id}, Key: fmt.Sprint(time.Now().UnixNano())}))
+	if err != nil || slices.ContainsFunc(out.Items, func(r messageapi.Resent) bool { return r.Outcome != "done" }) {
 		s.T.Fatalf("resend %s: got %+v, %v", id, out.Items, err)
 	}
 	return out.Items
@@ -165,7 +168,7 @@ func (s *shop) count(op, no string) (n int) {
 func (s *shop) wantBooked(op, no string, want int) {
 	s.T.Helper()
 	testkit.Eventually(s.T, "all runs are idle", func() bool {
-		running, err := s.API.WorkflowRuns(s.T.Context(), api.WorkflowQuery{State: "running"})
+		running, err := s.API.Call(s.T.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{State: "running"})
 		return err == nil && len(running.Items) == 0
 	})
 	if got := s.count(op, no); got != want {

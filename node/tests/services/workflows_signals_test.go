@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 func TestSignals(t *testing.T) {
@@ -44,8 +44,8 @@ export const rows = service({ name: "rows", handle: (ctx) => [1, 1, 2].map((n) =
 	for _, want := range []string{"[true,true,true]", "[false,false,false]"} {
 		kittest.WantText(t, r.Do("GET", "/rows", "", "Idempotency-Key", "one-message").Body, want)
 	}
-	first, err := r.API.WorkflowRuns(t.Context(), api.WorkflowQuery{Limit: 2})
-	second, _ := r.API.WorkflowRuns(t.Context(), api.WorkflowQuery{After: first.Next})
+	first, err := r.API.Call(t.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{Limit: 2})
+	second, _ := r.API.Call(t.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{After: first.Next})
 	if err != nil || len(first.Items) != 2 || len(second.Items) != 1 || second.Next != "" {
 		t.Errorf("got the pages %+v and %+v, %v; want two runs and one", first, second, err)
 	}
@@ -57,7 +57,7 @@ export const rows = service({ name: "rows", handle: (ctx) => [1, 1, 2].map((n) =
 export default service({ name: "publish", handle: (ctx) => ["a", "b"].map((topic) => ctx.publish(topic, 1, { id: "shared" })) });`)
 	r.API.Invoke(t.Context(), "publish", nil, "")
 	testkit.Eventually(t, "equal messages of two channels start two runs", func() bool {
-		found, _ := r.API.WorkflowRuns(t.Context(), api.WorkflowQuery{Q: "shared"})
+		found, _ := r.API.Call(t.Context(), workflowapi.ListWorkflowRuns, workflowapi.ListWorkflowRunsInput{Q: "shared"})
 		return len(found.Items) == 2
 	})
 }

@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -29,18 +29,18 @@ func TestOrder(t *testing.T) {
 	r.on("refund", status(402))
 	r.start("2")
 	r.approve("2")
-	kittest.WantText(t, r.await("2", api.ParkedUndoFailed).Step, "undo charge")
-	kittest.WantText(t, r.try(api.RunSettle, "2", api.WorkflowAction{Step: "charge", Result: []byte("1")}).Code, "conflict")
+	kittest.WantText(t, r.await("2", workflowapi.ParkedUndoFailed).Step, "undo charge")
+	kittest.WantText(t, r.try(workflowapi.RunSettle, "2", workflowapi.WorkflowAction{Step: "charge", Result: []byte("1")}).Code, "conflict")
 	r.wantCalls("reserve charge ship refund")
-	r.act(api.RunRetry, "2", api.WorkflowAction{})
+	r.act(workflowapi.RunRetry, "2", workflowapi.WorkflowAction{})
 	kittest.WantText(t, r.await("2", "failed").Error.Message, "ship returned 402")
 	kittest.WantText(t, r.wantCalls("refund release")[0].body, `{"input":{"no":"2"},"result":{"did":"charge"}}`)
 
 	r.on("charge", status(409), status(409))
 	r.start("3")
 	r.approve("3")
-	r.await("3", api.ParkedStepFailed)
-	r.act(api.RunCancel, "3", api.WorkflowAction{})
+	r.await("3", workflowapi.ParkedStepFailed)
+	r.act(workflowapi.RunCancel, "3", workflowapi.WorkflowAction{})
 	r.await("3", canceled)
 	r.wantCalls("reserve charge charge release")
 }
@@ -52,22 +52,22 @@ func TestUnknownOutcomeParks(t *testing.T) {
 		fault        http.HandlerFunc
 		cancel       bool
 		action       string
-		with         api.WorkflowAction
+		with         workflowapi.WorkflowAction
 		state, calls string
 	}{
-		"happened":           {disconnect, false, api.RunSettle, api.WorkflowAction{Result: []byte("1")}, "done", "ship"},
-		"retried":            {status(500), false, api.RunRetry, api.WorkflowAction{}, "done", "charge ship"},
-		"failed":             {disconnect, false, api.RunSettle, api.WorkflowAction{Fail: "no"}, "failed", "release"},
-		"canceled, happened": {disconnect, true, api.RunSettle, api.WorkflowAction{Result: []byte("null")}, canceled, "refund release"},
-		"canceled, failed":   {disconnect, true, api.RunSettle, api.WorkflowAction{Fail: "no"}, canceled, "release"},
+		"happened":           {disconnect, false, workflowapi.RunSettle, workflowapi.WorkflowAction{Result: []byte("1")}, "done", "ship"},
+		"retried":            {status(500), false, workflowapi.RunRetry, workflowapi.WorkflowAction{}, "done", "charge ship"},
+		"failed":             {disconnect, false, workflowapi.RunSettle, workflowapi.WorkflowAction{Fail: "no"}, "failed", "release"},
+		"canceled, happened": {disconnect, true, workflowapi.RunSettle, workflowapi.WorkflowAction{Result: []byte("null")}, canceled, "refund release"},
+		"canceled, failed":   {disconnect, true, workflowapi.RunSettle, workflowapi.WorkflowAction{Fail: "no"}, canceled, "release"},
 	} {
 		r.on("charge", c.fault)
 		r.start(id)
 		r.approve(id)
-		r.await(id, api.ParkedUnknown)
+		r.await(id, workflowapi.ParkedUnknown)
 		if c.cancel {
-			r.act(api.RunCancel, id, api.WorkflowAction{})
-			kittest.WantText(t, r.try(api.RunRetry, id, api.WorkflowAction{}).Detail, "possible actions: settle")
+			r.act(workflowapi.RunCancel, id, workflowapi.WorkflowAction{})
+			kittest.WantText(t, r.try(workflowapi.RunRetry, id, workflowapi.WorkflowAction{}).Detail, "possible actions: settle")
 		}
 		r.wantCalls("reserve charge")
 		r.act(c.action, id, c.with)
@@ -80,8 +80,8 @@ func TestUnknownOutcomeParks(t *testing.T) {
 	r.start("twice")
 	r.approve("twice")
 	for _, want := range []string{"", "--version"} {
-		r.await("twice", api.ParkedUnknown)
-		kittest.WantText(t, r.try(api.RunRetry, "twice", api.WorkflowAction{}).Detail, want)
+		r.await("twice", workflowapi.ParkedUnknown)
+		kittest.WantText(t, r.try(workflowapi.RunRetry, "twice", workflowapi.WorkflowAction{}).Detail, want)
 	}
 	r.wantCalls("reserve charge charge ship")
 
@@ -93,7 +93,7 @@ func TestUnknownOutcomeParks(t *testing.T) {
 	}
 	r.on("reserve", disconnect, status(402))
 	r.start("rejected after a lost response")
-	r.await("rejected after a lost response", api.ParkedUnknown)
+	r.await("rejected after a lost response", workflowapi.ParkedUnknown)
 }
 
 func TestRejectionAfterAnEffect(t *testing.T) {
@@ -109,7 +109,7 @@ export default service({ name: "pay", handle(ctx) {
 	for id, fault := range map[string]http.HandlerFunc{"lost": disconnect, "gateway": status(504)} {
 		r.on("charge", fault)
 		r.start(id)
-		r.await(id, api.ParkedUnknown)
+		r.await(id, workflowapi.ParkedUnknown)
 	}
 }
 
@@ -180,11 +180,11 @@ export default service({ name: "pay", output: t.object({ did: t.string() }), han
 	for want, c := range map[string]struct {
 		fault http.HandlerFunc
 		calls string
-	}{"done": {status(401), "charge charge"}, api.ParkedStepFailed: {status(403), "charge"}, api.ParkedUnknown: {disconnect, "charge"}} {
+	}{"done": {status(401), "charge charge"}, workflowapi.ParkedStepFailed: {status(403), "charge"}, workflowapi.ParkedUnknown: {disconnect, "charge"}} {
 		r.on("charge", c.fault)
 		r.start(want)
 		r.await(want, want)
 		r.wantCalls(c.calls)
 	}
-	kittest.WantText(t, r.try(api.RunSettle, api.ParkedUnknown, api.WorkflowAction{Result: []byte(`{"done":"x"}`)}).Detail, "output schema")
+	kittest.WantText(t, r.try(workflowapi.RunSettle, workflowapi.ParkedUnknown, workflowapi.WorkflowAction{Result: []byte(`{"done":"x"}`)}).Detail, "output schema")
 }

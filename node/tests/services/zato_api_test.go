@@ -15,6 +15,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func source(t *testing.T, name string) string {
@@ -68,7 +71,7 @@ outgoing_rest: [{name: My Price, host: %[2]q, url_path: /}, {name: JSON price, h
 	s.run("trace "+s.stored(failed), 0, "of an MTOM request")
 	s.want("GET", "/price", "", 200, "12.5")
 	s.want("GET", "/secured/channel", "", 200, `["basic_auth","json","+05:45","+00:00"]`, "Authorization", "Basic c2hvcDpwbGFudGVkLXBhc3N3b3Jk")
-	if problems, err := s.API.Problems(t.Context()); err != nil || strings.Contains(fmt.Sprint(problems), "does not exist") {
+	if problems, err := s.API.List(t.Context(), statusapi.ListProblems, wire.None{}); err != nil || strings.Contains(fmt.Sprint(problems), "does not exist") {
 		t.Errorf("a URL or built-in service counts as a dependency: %v %v", problems, err)
 	}
 	s.await("/check/recorded", `["`+strings.Join([]string{
@@ -150,7 +153,7 @@ channel_kafka: [{name: consumer, address: %[6]q, topic: events, group_id: zato, 
 	}
 	s.await("/kafka", "ok")
 	for _, name := range []string{"Partner", "Mailbox", "Directory", "Events"} {
-		if found, err := s.API.References(t.Context(), "outgoing", name); err != nil || !strings.Contains(fmt.Sprint(found), "servers.") {
+		if found, err := s.API.List(t.Context(), definitionapi.ListReferences, definitionapi.Key{Kind: "outgoing", Name: name}); err != nil || !strings.Contains(fmt.Sprint(found), "servers.") {
 			t.Errorf("references to %s: %v %v", name, found, err)
 		}
 	}

@@ -12,7 +12,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 const seenChannel = "channel_rest: [{name: seen, url_path: /seen, service: intake.seen}]\n"
@@ -44,7 +44,7 @@ func TestFileTransferChannel(t *testing.T) {
 	s.await("/seen", "drop in/empty.csv [] True")
 	var cid string
 	testkit.Eventually(t, "the failed file is stored", func() bool {
-		found, err := s.API.Messages(t.Context(), client.MessageQuery{Channel: "drop", Outcome: []string{"failed"}})
+		found, err := s.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: "drop", Outcome: []string{"failed"}})
 		if err == nil && len(found.Items) > 0 {
 			cid = found.Items[0].CID
 		}

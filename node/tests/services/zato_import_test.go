@@ -12,11 +12,13 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func (s *site) revision() int64 {
 	s.T.Helper()
-	status, err := s.API.Status(s.T.Context())
+	status, err := s.API.Call(s.T.Context(), statusapi.GetStatus, wire.None{})
 	if err != nil {
 		s.T.Fatal(err)
 	}

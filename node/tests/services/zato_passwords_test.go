@@ -13,11 +13,12 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -91,7 +92,7 @@ func TestStoredPasswordsAreWithheld(t *testing.T) {
 	s, ctx := start(t, testkit.Python(t)), t.Context()
 	s.storeWithPasswords()
 	s.showsConfig(`{"max":"10","password":9}`)
-	source := kittest.Must(s.API.Source(ctx, "config.show", ""))(t)
+	source := kittest.Must(s.API.Call(ctx, serviceapi.ShowSource, serviceapi.ShowSourceInput{Name: "config.show"}))(t)
 	lacks(t, kittest.JSON(t, source), "planted")
 	if want := []string{"enmasse.yaml", "user-conf/shop.conf"}; !slices.Equal(source.Withheld, want) {
 		t.Errorf("withheld %v, want %v", source.Withheld, want)
@@ -106,14 +107,14 @@ func TestStoredPasswordsAreWithheld(t *testing.T) {
 	}
 
 	// A change of the code must not lose the configuration.
-	edited := []client.Package{client.NewPackage("project", map[string][]byte{"a.py": []byte(configService + "# edited\n")})}
-	_, err := s.API.Plan(ctx, client.PlanRequest{Packages: edited})
+	edited := []api.Package{api.NewPackage("project", map[string][]byte{"a.py": []byte(configService + "# edited\n")})}
+	_, err := s.API.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Packages: edited}))
 	kittest.WantText(t, fmt.Sprint(err), "first run signalbox set userconfig project.shop")
-	promotion := api.MergeRequest{Packages: edited, Untracked: true, Answers: api.MergeAnswers{Take: []string{"package/project"}}}
-	merge := kittest.JSON(t, kittest.Must(client.Call(ctx, s.API, promotionapi.PlanMerge, wire.Body[api.MergeRequest]{Body: promotion}))(t))
+	promotion := promotionapi.MergeRequest{Packages: edited, Untracked: true, Answers: promotionapi.MergeAnswers{Take: []string{"package/project"}}}
+	merge := kittest.JSON(t, kittest.Must(s.API.Call(ctx, promotionapi.PlanMerge, wire.WithBody(promotion)))(t))
 	kittest.WantText(t, merge, "first run signalbox set userconfig project.shop", "# edited")
 	lacks(t, merge, "planted")
-	kittest.Must(s.API.Deploy(ctx, client.DeployRequest{Packages: edited}))(t)
+	kittest.Must(s.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: edited})))(t)
 	s.showsConfig(`{"max":10,"password":9}`)
 	lacks(t, s.run(fmt.Sprintf("revert %d --dry-run -o json", s.revision()), 0, "# edited"), "planted")
 }
@@ -132,7 +133,7 @@ func TestDeployFolderEncryptsUserConfig(t *testing.T) {
 	}
 	kittest.Check(t, os.CopyFS(dir, os.DirFS(folder(t, "a.py", configService, "user-conf/shop.conf", plantedConfig))))
 	wantConfig(`{"max":10,"password":9}`)
-	lacks(t, kittest.JSON(t, kittest.Must(s.API.Source(t.Context(), "config.show", ""))(t))+s.run("export", 0), "planted")
+	lacks(t, kittest.JSON(t, kittest.Must(s.API.Call(t.Context(), serviceapi.ShowSource, serviceapi.ShowSourceInput{Name: "config.show"}))(t))+s.run("export", 0), "planted")
 	kittest.Check(t, os.WriteFile(filepath.Join(dir, "user-conf", "shop.conf"), []byte("[order]\npassword = abc"), 0o600))
 	wantConfig(`{"password":3}`)
 }

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/joinapi"
 )
 
 // An exported project contains everything that an import created, except the content of user_config.
@@ -37,7 +37,7 @@ func TestUserConfigOnAReplicatedODB(t *testing.T) {
 	t.Parallel()
 	python := testkit.Python(t)
 	first := &site{Node: nodetest.Start(t, nodetest.Options{Settings: map[string]string{"python": python, "odb": "replicated", "network": "bench"}})}
-	second := &site{Node: nodetest.Join(t, "second", first.JoinToken(client.CreateJoinToken{}).Token, map[string]string{"python": python})}
+	second := &site{Node: nodetest.Join(t, "second", first.JoinToken(joinapi.CreateJoinToken{}).Token, map[string]string{"python": python})}
 	first.run("import zato "+folder(t, "a.py", configService, "user-conf/shop.conf", "[order]\npassword = abc",
 		"enmasse.yaml", "channel_rest: [{name: show, url_path: /show, service: config.show}]"), 0)
 	shows := func(s *site, want string) {

@@ -9,7 +9,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // An order passes through a topic, RabbitMQ, a SOAP service and an FTP server, in unchanged Zato
@@ -37,7 +39,7 @@ ftp: [{name: Archive, host: 127.0.0.1, port: %[5]d, username: anonymous, passwor
 	s.run("import zato "+project, 0, "nothing to change")
 	s.run("set channel orders amqp.declare=true", 0)
 	testkit.Eventually(t, "the queue is consumed", func() bool {
-		all, err := s.API.Consumers(t.Context())
+		all, err := s.API.Call(t.Context(), channelapi.ListConsumers, wire.None{})
 		return err == nil && len(all.Channels) == 2 && all.Channels[0].State+all.Channels[1].State == "upup"
 	})
 
@@ -51,7 +53,7 @@ ftp: [{name: Archive, host: 127.0.0.1, port: %[5]d, username: anonymous, passwor
 		return err
 	})
 	testkit.Eventually(t, "the rejected order is a dead letter", func() bool {
-		list, err := s.API.Messages(t.Context(), client.MessageQuery{Unresolved: true, Channel: "orders"})
+		list, err := s.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true, Channel: "orders"})
 		return err == nil && len(list.Items) == 1 && strings.Contains(list.Items[0].Error, "rejected the message")
 	})
 }

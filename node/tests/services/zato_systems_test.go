@@ -8,7 +8,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func TestMLLP(t *testing.T) {
@@ -46,7 +46,7 @@ outgoing_mllp: [{name: Ward, address: %q, max_wait_time: 60}]
 	s.await("/seen", "hl7-mllp Smith & Sons|x X9")
 	var failed []string
 	testkit.Eventually(t, "the failed messages are stored", func() bool {
-		found, _ := s.API.Messages(t.Context(), client.MessageQuery{Channel: "adt", Outcome: []string{"failed"}})
+		found, _ := s.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: "adt", Outcome: []string{"failed"}})
 		failed = nil
 		for _, m := range found.Items {
 			if m.Status == 500 {

@@ -13,9 +13,13 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/cli"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // site is a node with Python and the command line.
@@ -79,7 +83,7 @@ func (s *site) stored(a nodetest.Answer) string {
 	s.T.Helper()
 	cid := a.Header.Get("X-Correlation-Id")
 	testkit.Eventually(s.T, "the message is stored", func() bool {
-		found, err := s.API.Messages(s.T.Context(), client.MessageQuery{CID: cid})
+		found, err := s.API.Call(s.T.Context(), messageapi.ListMessages, messageapi.MessageQuery{CID: cid})
 		return err == nil && len(found.Items) > 0
 	})
 	return cid
@@ -216,16 +220,16 @@ channel_rest: [{name: both, url_path: /both, service: a.both}, {name: typo, url_
 		failed := s.want("POST", "/typo", `{"how":"`+how+`"}`, 500, "internal")
 		s.run("trace "+s.stored(failed), 0, "a.py:10", `"misspelled" not found`)
 	}
-	calls, err := s.API.Calls(t.Context(), "a.both")
+	calls, err := s.API.Call(t.Context(), serviceapi.ListCalls, wire.Name{Name: "a.both"})
 	if text, _ := json.Marshal(calls); err != nil || !strings.Contains(string(text), `"crm-sql"`) {
 		t.Errorf("calls: %s %v", text, err)
 	}
 	for _, name := range []string{"crm", "crm-sql"} {
-		if found, err := s.API.References(t.Context(), "outgoing", name); err != nil || len(found) != 1 {
+		if found, err := s.API.List(t.Context(), definitionapi.ListReferences, definitionapi.Key{Kind: "outgoing", Name: name}); err != nil || len(found) != 1 {
 			t.Errorf("references to %s: %v %v", name, found, err)
 		}
 	}
-	if status, err := s.API.Status(t.Context()); err != nil || status.Problems != 1 { // the connection named absent
+	if status, err := s.API.Call(t.Context(), statusapi.GetStatus, wire.None{}); err != nil || status.Problems != 1 { // the connection named absent
 		t.Errorf("got %d problems, want 1: %v", status.Problems, err)
 	}
 }
@@ -268,7 +272,7 @@ func TestSessions(t *testing.T) {
 				if a, err := s.API.Invoke(t.Context(), name, nil, ""); err != nil || string(a.Body) != `"ok"` {
 					t.Errorf("%s: %s %v", name, a.Body, err)
 				}
-				problems, err := s.API.Problems(t.Context())
+				problems, err := s.API.List(t.Context(), statusapi.ListProblems, wire.None{})
 				if err != nil || strings.Contains(fmt.Sprint(problems), "without committing") != (name == "sql.forgetful") {
 					t.Errorf("after %s, the problems are %v, %v", name, problems, err)
 				}

@@ -11,7 +11,7 @@ import (
 )
 
 // ListAccounts is GET /accounts.
-var ListAccounts = wire.Op[wire.None, api.List[api.Account]]{
+var ListAccounts = wire.Op[wire.None, api.List[Account]]{
 	ID:      "listAccounts",
 	Method:  http.MethodGet,
 	Path:    "/accounts",
@@ -19,8 +19,8 @@ var ListAccounts = wire.Op[wire.None, api.List[api.Account]]{
 	Summary: "List accounts.",
 }
 
-// CreateAccount is POST /accounts.
-var CreateAccount = wire.Op[wire.Body[api.CreateAccount], api.Account]{
+// CreateAccountOp is POST /accounts.
+var CreateAccountOp = wire.Op[wire.Body[CreateAccount], Account]{
 	ID:      "createAccount",
 	Method:  http.MethodPost,
 	Path:    "/accounts",
@@ -30,8 +30,8 @@ var CreateAccount = wire.Op[wire.Body[api.CreateAccount], api.Account]{
 	Summary: "Create an account.",
 }
 
-// UpdateAccount is PUT /accounts/{name}.
-var UpdateAccount = wire.Op[wire.NameAndBody[api.UpdateAccount], api.Account]{
+// UpdateAccountOp is PUT /accounts/{name}.
+var UpdateAccountOp = wire.Op[wire.NameAndBody[UpdateAccount], Account]{
 	ID:      "updateAccount",
 	Method:  http.MethodPut,
 	Path:    "/accounts/{name}",
@@ -41,7 +41,7 @@ var UpdateAccount = wire.Op[wire.NameAndBody[api.UpdateAccount], api.Account]{
 }
 
 // UnlockAccount is POST /accounts/{name}/unlock.
-var UnlockAccount = wire.Op[wire.Name, api.Account]{
+var UnlockAccount = wire.Op[wire.Name, Account]{
 	ID:      "unlockAccount",
 	Method:  http.MethodPost,
 	Path:    "/accounts/{name}/unlock",
@@ -60,7 +60,7 @@ var DeleteAccount = wire.Op[wire.Name, wire.None]{
 }
 
 // ListTokens is GET /access-tokens.
-var ListTokens = wire.Op[wire.None, api.List[api.Token]]{
+var ListTokens = wire.Op[wire.None, api.List[Token]]{
 	ID:      "listTokens",
 	Method:  http.MethodGet,
 	Path:    "/access-tokens",
@@ -68,8 +68,8 @@ var ListTokens = wire.Op[wire.None, api.List[api.Token]]{
 	Summary: "List bearer tokens, without their secrets.",
 }
 
-// CreateToken is POST /access-tokens.
-var CreateToken = wire.Op[wire.Body[api.CreateToken], api.NewToken]{
+// CreateTokenOp is POST /access-tokens.
+var CreateTokenOp = wire.Op[wire.Body[CreateToken], NewToken]{
 	ID:      "createToken",
 	Method:  http.MethodPost,
 	Path:    "/access-tokens",
@@ -89,7 +89,7 @@ var DeleteToken = wire.Op[wire.ID, wire.None]{
 }
 
 // ShowAccountAccess is GET /accounts/{name}/access.
-var ShowAccountAccess = wire.Op[wire.Name, api.AccountAccess]{
+var ShowAccountAccess = wire.Op[wire.Name, AccountAccess]{
 	ID:      "showAccountAccess",
 	Method:  http.MethodGet,
 	Path:    "/accounts/{name}/access",
@@ -97,8 +97,8 @@ var ShowAccountAccess = wire.Op[wire.Name, api.AccountAccess]{
 	Summary: "List the sessions, tokens and join tokens that an account holds or has created, even after its deletion.",
 }
 
-// SignOutAccount is POST /accounts/{name}/sign-out.
-var SignOutAccount = wire.Op[wire.NameAndBody[api.SignOutAccount], api.SignedOutAccount]{
+// SignOutAccountOp is POST /accounts/{name}/sign-out.
+var SignOutAccountOp = wire.Op[wire.NameAndBody[SignOutAccount], SignedOutAccount]{
 	ID:      "signOutAccount",
 	Method:  http.MethodPost,
 	Path:    "/accounts/{name}/sign-out",
@@ -107,8 +107,8 @@ var SignOutAccount = wire.Op[wire.NameAndBody[api.SignOutAccount], api.SignedOut
 	Summary: "Revoke all sessions, tokens and join tokens of an account, on every node.",
 }
 
-// RequireSecondFactor is POST /accounts/{name}/second-factor.
-var RequireSecondFactor = wire.Op[wire.NameAndBody[api.RequireSecondFactor], api.Account]{
+// RequireSecondFactorOp is POST /accounts/{name}/second-factor.
+var RequireSecondFactorOp = wire.Op[wire.NameAndBody[RequireSecondFactor], Account]{
 	ID:      "requireSecondFactor",
 	Method:  http.MethodPost,
 	Path:    "/accounts/{name}/second-factor",
@@ -118,7 +118,7 @@ var RequireSecondFactor = wire.Op[wire.NameAndBody[api.RequireSecondFactor], api
 }
 
 // ResetSecondFactor is DELETE /accounts/{name}/second-factor.
-var ResetSecondFactor = wire.Op[wire.Name, api.Account]{
+var ResetSecondFactor = wire.Op[wire.Name, Account]{
 	ID:      "resetSecondFactor",
 	Method:  http.MethodDelete,
 	Path:    "/accounts/{name}/second-factor",

@@ -5,13 +5,12 @@ package alertapi
 import (
 	"net/http"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
 // ListAlertRules is GET /alert-rules.
-var ListAlertRules = wire.Op[wire.None, api.AlertRules]{
+var ListAlertRules = wire.Op[wire.None, AlertRules]{
 	ID:      "listAlertRules",
 	Method:  http.MethodGet,
 	Path:    "/alert-rules",
@@ -20,7 +19,7 @@ var ListAlertRules = wire.Op[wire.None, api.AlertRules]{
 }
 
 // ListAlerts is GET /alerts.
-var ListAlerts = wire.Op[wire.None, api.Alerts]{
+var ListAlerts = wire.Op[wire.None, Alerts]{
 	ID:      "listAlerts",
 	Method:  http.MethodGet,
 	Path:    "/alerts",
@@ -29,7 +28,7 @@ var ListAlerts = wire.Op[wire.None, api.Alerts]{
 }
 
 // AcknowledgeAlert is POST /alerts/{id}/ack.
-var AcknowledgeAlert = wire.Op[wire.ID, api.Alert]{
+var AcknowledgeAlert = wire.Op[wire.ID, Alert]{
 	ID:      "acknowledgeAlert",
 	Method:  http.MethodPost,
 	Path:    "/alerts/{id}/ack",
@@ -39,7 +38,7 @@ var AcknowledgeAlert = wire.Op[wire.ID, api.Alert]{
 }
 
 // MuteAlerts is POST /alert-mutes.
-var MuteAlerts = wire.Op[wire.Body[api.MuteRequest], api.AlertMute]{
+var MuteAlerts = wire.Op[wire.Body[MuteRequest], AlertMute]{
 	ID:      "muteAlerts",
 	Method:  http.MethodPost,
 	Path:    "/alert-mutes",
@@ -66,7 +65,7 @@ type ListAlertEventsInput struct {
 }
 
 // ListAlertEvents is GET /alert-events.
-var ListAlertEvents = wire.Op[ListAlertEventsInput, api.AlertEvents]{
+var ListAlertEvents = wire.Op[ListAlertEventsInput, AlertEvents]{
 	ID:      "listAlertEvents",
 	Method:  http.MethodGet,
 	Path:    "/alert-events",
@@ -75,7 +74,7 @@ var ListAlertEvents = wire.Op[ListAlertEventsInput, api.AlertEvents]{
 }
 
 // TestNotifier is POST /notifiers/{name}/test.
-var TestNotifier = wire.Op[wire.Name, api.NotifierTest]{
+var TestNotifier = wire.Op[wire.Name, NotifierTest]{
 	ID:      "testNotifier",
 	Method:  http.MethodPost,
 	Path:    "/notifiers/{name}/test",

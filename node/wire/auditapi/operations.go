@@ -40,7 +40,7 @@ type ChainInput struct {
 }
 
 // AuditChain is GET /audit/chain.
-var AuditChain = wire.Op[ChainInput, api.AuditPage]{
+var AuditChain = wire.Op[ChainInput, AuditPage]{
 	ID:      "auditChain",
 	Method:  http.MethodGet,
 	Path:    "/audit/chain",
@@ -50,7 +50,7 @@ var AuditChain = wire.Op[ChainInput, api.AuditPage]{
 }
 
 // AuditRevisions is GET /audit/revisions.
-var AuditRevisions = wire.Op[ChainInput, api.RevisionPage]{
+var AuditRevisions = wire.Op[ChainInput, RevisionPage]{
 	ID:      "auditRevisions",
 	Method:  http.MethodGet,
 	Path:    "/audit/revisions",

@@ -17,8 +17,8 @@ const (
 	maxBackup       = 1 << 40 // the largest backup that is inspected
 )
 
-// Backup is POST /backup.
-var Backup = wire.Op[wire.Body[api.BackupRequest], wire.Raw]{
+// BackupOp is POST /backup.
+var BackupOp = wire.Op[wire.Body[BackupRequest], wire.Raw]{
 	ID:      "backup",
 	Method:  http.MethodPost,
 	Path:    "/backup",
@@ -37,7 +37,7 @@ type InspectBackupInput struct {
 
 // InspectBackup is POST /backup/inspect. It lets a node verify a backup, because a page cannot read the
 // trailer of a download. The passphrase is in a header, so that the body is the unmodified file.
-var InspectBackup = wire.Op[InspectBackupInput, api.InspectedBackup]{
+var InspectBackup = wire.Op[InspectBackupInput, InspectedBackup]{
 	ID:      "inspectBackup",
 	Method:  http.MethodPost,
 	Path:    "/backup/inspect",
@@ -49,7 +49,7 @@ var InspectBackup = wire.Op[InspectBackupInput, api.InspectedBackup]{
 }
 
 // ListBackupSchedules is GET /backups.
-var ListBackupSchedules = wire.Op[wire.None, api.List[api.BackupSchedule]]{
+var ListBackupSchedules = wire.Op[wire.None, api.List[BackupSchedule]]{
 	ID:      "listBackupSchedules",
 	Method:  http.MethodGet,
 	Path:    "/backups",
@@ -58,7 +58,7 @@ var ListBackupSchedules = wire.Op[wire.None, api.List[api.BackupSchedule]]{
 }
 
 // RunBackup is POST /backups/{name}/run.
-var RunBackup = wire.Op[wire.Name, api.BackupSchedule]{
+var RunBackup = wire.Op[wire.Name, BackupSchedule]{
 	ID:      "runBackup",
 	Method:  http.MethodPost,
 	Path:    "/backups/{name}/run",
@@ -69,7 +69,7 @@ var RunBackup = wire.Op[wire.Name, api.BackupSchedule]{
 }
 
 // ResumeBackup is POST /backups/{name}/resume.
-var ResumeBackup = wire.Op[wire.Name, api.BackupSchedule]{
+var ResumeBackup = wire.Op[wire.Name, BackupSchedule]{
 	ID:      "resumeBackup",
 	Method:  http.MethodPost,
 	Path:    "/backups/{name}/resume",
@@ -79,7 +79,7 @@ var ResumeBackup = wire.Op[wire.Name, api.BackupSchedule]{
 }
 
 // ListBackupFiles is GET /backups/{name}/files.
-var ListBackupFiles = wire.Op[wire.Name, api.List[api.BackupFile]]{
+var ListBackupFiles = wire.Op[wire.Name, api.List[BackupFile]]{
 	ID:      "listBackupFiles",
 	Method:  http.MethodGet,
 	Path:    "/backups/{name}/files",

@@ -5,7 +5,7 @@ package channelapi
 import (
 	"net/http"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
@@ -28,7 +28,7 @@ var DescribeChannels = wire.Op[DescribeChannelsInput, wire.Raw]{
 }
 
 // ListConsumers is GET /consumers.
-var ListConsumers = wire.Op[wire.None, api.Consumers]{
+var ListConsumers = wire.Op[wire.None, Consumers]{
 	ID:      "listConsumers",
 	Method:  http.MethodGet,
 	Path:    "/consumers",
@@ -44,7 +44,7 @@ type ListChannelFilesInput struct {
 }
 
 // ListChannelFiles is GET /channels/{name}/files.
-var ListChannelFiles = wire.Op[ListChannelFilesInput, api.ChannelFiles]{
+var ListChannelFiles = wire.Op[ListChannelFilesInput, base.ChannelFiles]{
 	ID:      "listChannelFiles",
 	Method:  http.MethodGet,
 	Path:    "/channels/{name}/files",
@@ -52,8 +52,8 @@ var ListChannelFiles = wire.Op[ListChannelFilesInput, api.ChannelFiles]{
 	Summary: "List the waiting, processing and failed files of a file channel, on all nodes.",
 }
 
-// LastMessages is GET /channels/last-messages.
-var LastMessages = wire.Op[wire.None, api.LastMessages]{
+// GetLastMessages is GET /channels/last-messages.
+var GetLastMessages = wire.Op[wire.None, LastMessages]{
 	ID:      "lastMessages",
 	Method:  http.MethodGet,
 	Path:    "/channels/last-messages",

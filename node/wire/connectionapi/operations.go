@@ -6,19 +6,18 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
-// PingInput is the input of [Ping].
+// PingInput is the input of [PingOp].
 type PingInput struct {
 	Kind string `path:"kind"`
 	Name string `path:"name"`
 }
 
-// Ping is POST /definitions/{kind}/{name}/ping.
-var Ping = wire.Op[PingInput, api.Ping]{
+// PingOp is POST /definitions/{kind}/{name}/ping.
+var PingOp = wire.Op[PingInput, Ping]{
 	ID:         "ping",
 	Method:     http.MethodPost,
 	Path:       "/definitions/{kind}/{name}/ping",
@@ -28,8 +27,8 @@ var Ping = wire.Op[PingInput, api.Ping]{
 	Summary:    "Ping the remote system of an outgoing connection.",
 }
 
-// TestConnection is POST /connections/test.
-var TestConnection = wire.Op[wire.Body[api.TestConnection], api.ConnectionTest]{
+// TestConnectionOp is POST /connections/test.
+var TestConnectionOp = wire.Op[wire.Body[TestConnection], ConnectionTest]{
 	ID:      "testConnection",
 	Method:  http.MethodPost,
 	Path:    "/connections/test",
@@ -40,7 +39,7 @@ var TestConnection = wire.Op[wire.Body[api.TestConnection], api.ConnectionTest]{
 }
 
 // VerifyConnection is POST /connections/{name}/verify.
-var VerifyConnection = wire.Op[wire.Name, api.Verification]{
+var VerifyConnection = wire.Op[wire.Name, Verification]{
 	ID:      "verifyConnection",
 	Method:  http.MethodPost,
 	Path:    "/connections/{name}/verify",

@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
@@ -42,7 +41,7 @@ var ShowConsent = wire.Op[wire.Name, Consent]{
 }
 
 // StartConsent is POST /consents/{name}/start.
-var StartConsent = wire.Op[wire.NameAndBody[ConsentStart], api.OIDCFlow]{
+var StartConsent = wire.Op[wire.NameAndBody[ConsentStart], base.OIDCFlow]{
 	ID:      "startConsent",
 	Method:  http.MethodPost,
 	Path:    "/consents/{name}/start",

@@ -7,11 +7,12 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
 // ListKinds is GET /kinds.
-var ListKinds = wire.Op[wire.None, api.List[api.Kind]]{
+var ListKinds = wire.Op[wire.None, api.List[Kind]]{
 	ID:      "listKinds",
 	Method:  http.MethodGet,
 	Path:    "/kinds",
@@ -25,7 +26,7 @@ type ShowKindInput struct {
 }
 
 // ShowKind is GET /kinds/{kind}.
-var ShowKind = wire.Op[ShowKindInput, api.Kind]{
+var ShowKind = wire.Op[ShowKindInput, Kind]{
 	ID:      "showKind",
 	Method:  http.MethodGet,
 	Path:    "/kinds/{kind}",
@@ -51,14 +52,14 @@ var ListDefinitions = wire.Op[ListDefinitionsInput, api.List[odb.Definition]]{
 	Summary: "List the definitions of a kind. Paginated. Secrets are returned as references, never in plaintext.",
 }
 
-// CreateDefinitionInput is the input of [CreateDefinition].
+// CreateDefinitionInput is the input of [CreateDefinitionOp].
 type CreateDefinitionInput struct {
-	Kind string               `path:"kind"`
-	Body api.CreateDefinition `body:"json"`
+	Kind string           `path:"kind"`
+	Body CreateDefinition `body:"json"`
 }
 
-// CreateDefinition is POST /definitions/{kind}.
-var CreateDefinition = wire.Op[CreateDefinitionInput, api.Written]{
+// CreateDefinitionOp is POST /definitions/{kind}.
+var CreateDefinitionOp = wire.Op[CreateDefinitionInput, Written]{
 	ID:      "createDefinition",
 	Method:  http.MethodPost,
 	Path:    "/definitions/{kind}",
@@ -86,15 +87,15 @@ var ShowDefinition = wire.Op[Key, odb.Definition]{
 
 // PutDefinitionInput is the input of [PutDefinition].
 type PutDefinitionInput struct {
-	Kind        string               `path:"kind"`
-	Name        string               `path:"name"`
-	IfMatch     string               `header:"If-Match" help:"ETag of the definition that the change is based on; a stale ETag causes a conflict"`
-	IfNoneMatch string               `header:"If-None-Match" help:"* creates the definition only if it does not exist"`
-	Body        api.UpdateDefinition `body:"json"`
+	Kind        string           `path:"kind"`
+	Name        string           `path:"name"`
+	IfMatch     string           `header:"If-Match" help:"ETag of the definition that the change is based on; a stale ETag causes a conflict"`
+	IfNoneMatch string           `header:"If-None-Match" help:"* creates the definition only if it does not exist"`
+	Body        UpdateDefinition `body:"json"`
 }
 
 // PutDefinition is PUT /definitions/{kind}/{name}.
-var PutDefinition = wire.Op[PutDefinitionInput, api.Written]{
+var PutDefinition = wire.Op[PutDefinitionInput, Written]{
 	ID:      "putDefinition",
 	Method:  http.MethodPut,
 	Path:    "/definitions/{kind}/{name}",
@@ -113,7 +114,7 @@ type DeleteDefinitionInput struct {
 }
 
 // DeleteDefinition is DELETE /definitions/{kind}/{name}.
-var DeleteDefinition = wire.Op[DeleteDefinitionInput, api.Applied]{
+var DeleteDefinition = wire.Op[DeleteDefinitionInput, revisionapi.Applied]{
 	ID:      "deleteDefinition",
 	Method:  http.MethodDelete,
 	Path:    "/definitions/{kind}/{name}",
@@ -121,16 +122,16 @@ var DeleteDefinition = wire.Op[DeleteDefinitionInput, api.Applied]{
 	Summary: "Delete a definition that no other definition references.",
 }
 
-// RenameDefinitionInput is the input of [RenameDefinition].
+// RenameDefinitionInput is the input of [RenameDefinitionOp].
 type RenameDefinitionInput struct {
-	Kind    string               `path:"kind"`
-	Name    string               `path:"name"`
-	IfMatch string               `header:"If-Match" required:"handler" help:"ETag of the definition that the change is based on; a stale ETag causes a conflict"`
-	Body    api.RenameDefinition `body:"json"`
+	Kind    string           `path:"kind"`
+	Name    string           `path:"name"`
+	IfMatch string           `header:"If-Match" required:"handler" help:"ETag of the definition that the change is based on; a stale ETag causes a conflict"`
+	Body    RenameDefinition `body:"json"`
 }
 
-// RenameDefinition is POST /definitions/{kind}/{name}/rename.
-var RenameDefinition = wire.Op[RenameDefinitionInput, api.Written]{
+// RenameDefinitionOp is POST /definitions/{kind}/{name}/rename.
+var RenameDefinitionOp = wire.Op[RenameDefinitionInput, Written]{
 	ID:      "renameDefinition",
 	Method:  http.MethodPost,
 	Path:    "/definitions/{kind}/{name}/rename",
@@ -152,7 +153,7 @@ type SettingDecision struct {
 }
 
 // ReviewSetting is POST /definitions/{kind}/{name}/review.
-var ReviewSetting = wire.Op[ReviewSettingInput, api.Written]{
+var ReviewSetting = wire.Op[ReviewSettingInput, Written]{
 	ID:      "reviewSetting",
 	Method:  http.MethodPost,
 	Path:    "/definitions/{kind}/{name}/review",

@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
 // ReadRegisters is POST /connections/{name}/registers.
-var ReadRegisters = wire.Op[wire.NameAndBody[api.RegisterQuery], api.RegisterValues]{
+var ReadRegisters = wire.Op[wire.NameAndBody[RegisterQuery], RegisterValues]{
 	ID:      "readRegisters",
 	Method:  http.MethodPost,
 	Path:    "/connections/{name}/registers",
@@ -23,7 +24,7 @@ var ReadRegisters = wire.Op[wire.NameAndBody[api.RegisterQuery], api.RegisterVal
 }
 
 // ParseRegisterList is POST /channels/register-list.
-var ParseRegisterList = wire.Op[wire.Body[api.RegisterImport], api.RegisterList]{
+var ParseRegisterList = wire.Op[wire.Body[RegisterImport], RegisterList]{
 	ID:      "parseRegisterList",
 	Method:  http.MethodPost,
 	Path:    "/channels/register-list",
@@ -44,7 +45,7 @@ var ListSerialPorts = wire.Op[wire.Name, api.List[string]]{
 }
 
 // BrowseConnection is POST /connections/{name}/browse.
-var BrowseConnection = wire.Op[wire.NameAndBody[api.BrowseRequest], api.BrowseResult]{
+var BrowseConnection = wire.Op[wire.NameAndBody[base.BrowseRequest], base.BrowseResult]{
 	ID:      "browseConnection",
 	Method:  http.MethodPost,
 	Path:    "/connections/{name}/browse",
@@ -55,7 +56,7 @@ var BrowseConnection = wire.Op[wire.NameAndBody[api.BrowseRequest], api.BrowseRe
 }
 
 // GenerateClientCertificate is POST /connections/{name}/certificate.
-var GenerateClientCertificate = wire.Op[wire.Name, api.ClientCertificate]{
+var GenerateClientCertificate = wire.Op[wire.Name, ClientCertificate]{
 	ID:      "generateClientCertificate",
 	Method:  http.MethodPost,
 	Path:    "/connections/{name}/certificate",

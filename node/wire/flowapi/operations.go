@@ -5,13 +5,12 @@ package flowapi
 import (
 	"net/http"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
-// Flow is GET /flow.
-var Flow = wire.Op[wire.None, api.Flow]{
+// GetFlow is GET /flow.
+var GetFlow = wire.Op[wire.None, Flow]{
 	ID:      "flow",
 	Method:  http.MethodGet,
 	Path:    "/flow",

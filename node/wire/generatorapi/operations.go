@@ -5,13 +5,12 @@ package generatorapi
 import (
 	"net/http"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
 // DescribeWSDL is POST /connections/describe-wsdl.
-var DescribeWSDL = wire.Op[wire.Body[api.DescribeWSDLRequest], api.WSDLDescription]{
+var DescribeWSDL = wire.Op[wire.Body[DescribeWSDLRequest], WSDLDescription]{
 	ID:      "describeWSDL",
 	Method:  http.MethodPost,
 	Path:    "/connections/describe-wsdl",
@@ -23,7 +22,7 @@ var DescribeWSDL = wire.Op[wire.Body[api.DescribeWSDLRequest], api.WSDLDescripti
 }
 
 // GenerateClient is POST /services/generate-client.
-var GenerateClient = wire.Op[wire.Body[api.GenerateClientRequest], api.GeneratedClient]{
+var GenerateClient = wire.Op[wire.Body[GenerateClientRequest], GeneratedClient]{
 	ID:      "generateClient",
 	Method:  http.MethodPost,
 	Path:    "/services/generate-client",

@@ -6,13 +6,12 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
-// InspectHost is POST /hosts/inspect.
-var InspectHost = wire.Op[wire.Body[api.InspectHost], api.SetupHost]{
+// InspectHostOp is POST /hosts/inspect.
+var InspectHostOp = wire.Op[wire.Body[InspectHost], SetupHost]{
 	ID:      "inspectHost",
 	Method:  http.MethodPost,
 	Path:    "/hosts/inspect",
@@ -21,8 +20,8 @@ var InspectHost = wire.Op[wire.Body[api.InspectHost], api.SetupHost]{
 	Summary: "Describe a host that is waiting for setup. The responding node connects to it and verifies it against the link's fingerprint.",
 }
 
-// ForwardSetup is POST /hosts/setup.
-var ForwardSetup = wire.Op[wire.Body[api.ForwardSetup], api.SetupResult]{
+// ForwardSetupOp is POST /hosts/setup.
+var ForwardSetupOp = wire.Op[wire.Body[ForwardSetup], SetupResult]{
 	ID:      "forwardSetup",
 	Method:  http.MethodPost,
 	Path:    "/hosts/setup",

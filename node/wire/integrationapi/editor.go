@@ -3,9 +3,10 @@ package integrationapi
 import (
 	"encoding/json"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 // Gallery has the starting points of a new integration.
@@ -170,15 +171,15 @@ type SaveRequest struct {
 
 // Saved is the result of a [SaveRequest].
 type Saved struct {
-	Revision int64            `json:"revision"`
-	Base     string           `json:"base" jsonschema:"for the next change"`
-	Service  string           `json:"service"`
-	Changes  []api.Change     `json:"changes"`
-	Files    []api.FileChange `json:"files"`
-	Edited   []string         `json:"edited" jsonschema:"manually edited files; saving requires overwrite"`
-	Backlog  []string         `json:"backlog" jsonschema:"describes waiting messages that lose their consumer; saving requires abandon"`
-	Warnings []string         `json:"warnings"`
-	Inactive []string         `json:"inactive" jsonschema:"why the node cannot activate a saved definition"`
+	Revision int64                   `json:"revision"`
+	Base     string                  `json:"base" jsonschema:"for the next change"`
+	Service  string                  `json:"service"`
+	Changes  []revisionapi.Change    `json:"changes"`
+	Files    []projectapi.FileChange `json:"files"`
+	Edited   []string                `json:"edited" jsonschema:"manually edited files; saving requires overwrite"`
+	Backlog  []string                `json:"backlog" jsonschema:"describes waiting messages that lose their consumer; saving requires abandon"`
+	Warnings []string                `json:"warnings"`
+	Inactive []string                `json:"inactive" jsonschema:"why the node cannot activate a saved definition"`
 
 	Memory *MemoryNotice `json:"memory,omitempty" jsonschema:"present if the change affects remembered keys"`
 

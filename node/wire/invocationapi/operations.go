@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
@@ -35,7 +34,7 @@ var Invoke = wire.Op[InvokeInput, wire.Raw]{
 }
 
 // ShowInvocation is GET /invocations/{id}.
-var ShowInvocation = wire.Op[wire.ID, api.Invocation]{
+var ShowInvocation = wire.Op[wire.ID, Invocation]{
 	ID:      "showInvocation",
 	Method:  http.MethodGet,
 	Path:    "/invocations/{id}",

@@ -12,8 +12,8 @@ import (
 	"signalbox.internal/odb/timetable"
 )
 
-// Schedule is GET /schedule.
-var Schedule = wire.Op[wire.None, api.Schedule]{
+// GetSchedule is GET /schedule.
+var GetSchedule = wire.Op[wire.None, Schedule]{
 	ID:      "schedule",
 	Method:  http.MethodGet,
 	Path:    "/schedule",
@@ -22,7 +22,7 @@ var Schedule = wire.Op[wire.None, api.Schedule]{
 }
 
 // PauseSchedule is POST /schedule/pause.
-var PauseSchedule = wire.Op[wire.Body[api.PauseJobs], api.Schedule]{
+var PauseSchedule = wire.Op[wire.Body[PauseJobs], Schedule]{
 	ID:      "pauseSchedule",
 	Method:  http.MethodPost,
 	Path:    "/schedule/pause",
@@ -33,7 +33,7 @@ var PauseSchedule = wire.Op[wire.Body[api.PauseJobs], api.Schedule]{
 }
 
 // ResumeSchedule is POST /schedule/resume.
-var ResumeSchedule = wire.Op[wire.None, api.Schedule]{
+var ResumeSchedule = wire.Op[wire.None, Schedule]{
 	ID:      "resumeSchedule",
 	Method:  http.MethodPost,
 	Path:    "/schedule/resume",
@@ -50,7 +50,7 @@ type NextCallsInput struct {
 }
 
 // NextCalls is GET /schedule/next.
-var NextCalls = wire.Op[NextCallsInput, api.List[api.Planned]]{
+var NextCalls = wire.Op[NextCallsInput, api.List[Planned]]{
 	ID:      "nextCalls",
 	Method:  http.MethodGet,
 	Path:    "/schedule/next",
@@ -65,7 +65,7 @@ type ScheduleLoadInput struct {
 }
 
 // ScheduleLoad is GET /schedule/load.
-var ScheduleLoad = wire.Op[ScheduleLoadInput, api.List[api.HourLoad]]{
+var ScheduleLoad = wire.Op[ScheduleLoadInput, api.List[HourLoad]]{
 	ID:      "scheduleLoad",
 	Method:  http.MethodGet,
 	Path:    "/schedule/load",
@@ -73,8 +73,8 @@ var ScheduleLoad = wire.Op[ScheduleLoadInput, api.List[api.HourLoad]]{
 	Summary: "Get the number of scheduled runs per hour for the coming days. Hours without runs are omitted.",
 }
 
-// PreviewJob is POST /schedule/preview.
-var PreviewJob = wire.Op[wire.Body[api.PreviewJob], api.JobPreview]{
+// PreviewJobOp is POST /schedule/preview.
+var PreviewJobOp = wire.Op[wire.Body[PreviewJob], JobPreview]{
 	ID:      "previewJob",
 	Method:  http.MethodPost,
 	Path:    "/schedule/preview",
@@ -94,7 +94,7 @@ type ListJobsInput struct {
 }
 
 // ListJobs is GET /jobs.
-var ListJobs = wire.Op[ListJobsInput, api.List[api.Job]]{
+var ListJobs = wire.Op[ListJobsInput, api.List[Job]]{
 	ID:      "listJobs",
 	Method:  http.MethodGet,
 	Path:    "/jobs",
@@ -103,7 +103,7 @@ var ListJobs = wire.Op[ListJobsInput, api.List[api.Job]]{
 }
 
 // ShowJob is GET /jobs/{name}.
-var ShowJob = wire.Op[wire.Name, api.Job]{
+var ShowJob = wire.Op[wire.Name, Job]{
 	ID:      "showJob",
 	Method:  http.MethodGet,
 	Path:    "/jobs/{name}",
@@ -118,7 +118,7 @@ type NextOfJobInput struct {
 }
 
 // NextOfJob is GET /jobs/{name}/next.
-var NextOfJob = wire.Op[NextOfJobInput, api.List[api.Planned]]{
+var NextOfJob = wire.Op[NextOfJobInput, api.List[Planned]]{
 	ID:      "nextOfJob",
 	Method:  http.MethodGet,
 	Path:    "/jobs/{name}/next",
@@ -127,14 +127,14 @@ var NextOfJob = wire.Op[NextOfJobInput, api.List[api.Planned]]{
 	Summary: "List a job's upcoming runs.",
 }
 
-// WhyNotInput is the input of [WhyNot].
+// WhyNotInput is the input of [GetWhyNot].
 type WhyNotInput struct {
 	Name string `path:"name"`
 	At   string `query:"at" help:"a time in the job's time zone, such as 2027-03-28 02:30, yesterday 02:30 or 02:30, or an RFC 3339 time; defaults to the last scheduled time"`
 }
 
-// WhyNot is GET /jobs/{name}/why.
-var WhyNot = wire.Op[WhyNotInput, api.WhyNot]{
+// GetWhyNot is GET /jobs/{name}/why.
+var GetWhyNot = wire.Op[WhyNotInput, WhyNot]{
 	ID:      "whyNot",
 	Method:  http.MethodGet,
 	Path:    "/jobs/{name}/why",
@@ -142,8 +142,8 @@ var WhyNot = wire.Op[WhyNotInput, api.WhyNot]{
 	Summary: "Explain why a job did or did not run at a given time, with supporting facts.",
 }
 
-// RunJob is POST /jobs/{name}/run.
-var RunJob = wire.Op[wire.NameAndBody[api.RunJob], api.Run]{
+// RunJobOp is POST /jobs/{name}/run.
+var RunJobOp = wire.Op[wire.NameAndBody[RunJob], Run]{
 	ID:      "runJob",
 	Method:  http.MethodPost,
 	Path:    "/jobs/{name}/run",
@@ -154,7 +154,7 @@ var RunJob = wire.Op[wire.NameAndBody[api.RunJob], api.Run]{
 }
 
 // PauseJob is POST /jobs/{name}/pause.
-var PauseJob = wire.Op[wire.NameAndBody[api.PauseJobs], api.Job]{
+var PauseJob = wire.Op[wire.NameAndBody[PauseJobs], Job]{
 	ID:      "pauseJob",
 	Method:  http.MethodPost,
 	Path:    "/jobs/{name}/pause",
@@ -165,7 +165,7 @@ var PauseJob = wire.Op[wire.NameAndBody[api.PauseJobs], api.Job]{
 }
 
 // ResumeJob is POST /jobs/{name}/resume.
-var ResumeJob = wire.Op[wire.Name, api.Job]{
+var ResumeJob = wire.Op[wire.Name, Job]{
 	ID:      "resumeJob",
 	Method:  http.MethodPost,
 	Path:    "/jobs/{name}/resume",
@@ -174,8 +174,8 @@ var ResumeJob = wire.Op[wire.Name, api.Job]{
 	Summary: "Resume a paused job.",
 }
 
-// Backfill is POST /jobs/{name}/backfill.
-var Backfill = wire.Op[wire.NameAndBody[api.Backfill], api.Backfilled]{
+// BackfillOp is POST /jobs/{name}/backfill.
+var BackfillOp = wire.Op[wire.NameAndBody[Backfill], Backfilled]{
 	ID:      "backfill",
 	Method:  http.MethodPost,
 	Path:    "/jobs/{name}/backfill",
@@ -198,7 +198,7 @@ type ListRunsInput struct {
 }
 
 // ListRuns is GET /runs.
-var ListRuns = wire.Op[ListRunsInput, api.List[api.Run]]{
+var ListRuns = wire.Op[ListRunsInput, api.List[Run]]{
 	ID:      "listRuns",
 	Method:  http.MethodGet,
 	Path:    "/runs",
@@ -207,7 +207,7 @@ var ListRuns = wire.Op[ListRunsInput, api.List[api.Run]]{
 }
 
 // ShowRun is GET /runs/{id}.
-var ShowRun = wire.Op[wire.ID, api.Run]{
+var ShowRun = wire.Op[wire.ID, Run]{
 	ID:      "showRun",
 	Method:  http.MethodGet,
 	Path:    "/runs/{id}",
@@ -216,7 +216,7 @@ var ShowRun = wire.Op[wire.ID, api.Run]{
 }
 
 // CancelRun is POST /runs/{id}/cancel.
-var CancelRun = wire.Op[wire.ID, api.Run]{
+var CancelRun = wire.Op[wire.ID, Run]{
 	ID:      "cancelRun",
 	Method:  http.MethodPost,
 	Path:    "/runs/{id}/cancel",
@@ -237,7 +237,7 @@ type DecideRunInput struct {
 }
 
 // RetryRun is POST /runs/{id}/retry.
-var RetryRun = wire.Op[DecideRunInput, api.Run]{
+var RetryRun = wire.Op[DecideRunInput, Run]{
 	ID:      "retryRun",
 	Method:  http.MethodPost,
 	Path:    "/runs/{id}/retry",
@@ -247,7 +247,7 @@ var RetryRun = wire.Op[DecideRunInput, api.Run]{
 }
 
 // DismissRun is POST /runs/{id}/dismiss.
-var DismissRun = wire.Op[DecideRunInput, api.Run]{
+var DismissRun = wire.Op[DecideRunInput, Run]{
 	ID:      "dismissRun",
 	Method:  http.MethodPost,
 	Path:    "/runs/{id}/dismiss",

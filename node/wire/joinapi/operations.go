@@ -12,7 +12,7 @@ import (
 )
 
 // CommitToJoin is POST /join/commit.
-var CommitToJoin = wire.Op[wire.Body[api.JoinCommit], api.JoinSalt]{
+var CommitToJoin = wire.Op[wire.Body[JoinCommit], JoinSalt]{
 	ID:      "commitToJoin",
 	Method:  http.MethodPost,
 	Path:    "/join/commit",
@@ -21,7 +21,7 @@ var CommitToJoin = wire.Op[wire.Body[api.JoinCommit], api.JoinSalt]{
 }
 
 // Join is POST /join.
-var Join = wire.Op[wire.Body[api.JoinAsk], api.JoinAnswer]{
+var Join = wire.Op[wire.Body[JoinAsk], JoinAnswer]{
 	ID:      "join",
 	Method:  http.MethodPost,
 	Path:    "/join",
@@ -30,7 +30,7 @@ var Join = wire.Op[wire.Body[api.JoinAsk], api.JoinAnswer]{
 }
 
 // JoinAsWitness is POST /join/witness.
-var JoinAsWitness = wire.Op[wire.Body[api.WitnessAsk], api.WitnessAnswer]{
+var JoinAsWitness = wire.Op[wire.Body[WitnessAsk], WitnessAnswer]{
 	ID:      "joinAsWitness",
 	Method:  http.MethodPost,
 	Path:    "/join/witness",
@@ -57,8 +57,8 @@ var ListJoinTokens = wire.Op[wire.None, api.List[odb.JoinToken]]{
 	Summary: "List join tokens, without their secrets.",
 }
 
-// CreateJoinToken is POST /join-tokens.
-var CreateJoinToken = wire.Op[wire.Body[api.CreateJoinToken], api.NewJoinToken]{
+// CreateJoinTokenOp is POST /join-tokens.
+var CreateJoinTokenOp = wire.Op[wire.Body[CreateJoinToken], NewJoinToken]{
 	ID:      "createJoinToken",
 	Method:  http.MethodPost,
 	Path:    "/join-tokens",
@@ -78,7 +78,7 @@ var DeleteJoinToken = wire.Op[wire.ID, wire.None]{
 }
 
 // ListJoinRequests is GET /join-requests.
-var ListJoinRequests = wire.Op[wire.None, api.List[api.WaitingBox]]{
+var ListJoinRequests = wire.Op[wire.None, api.List[WaitingBox]]{
 	ID:      "listJoinRequests",
 	Method:  http.MethodGet,
 	Path:    "/join-requests",
@@ -86,14 +86,14 @@ var ListJoinRequests = wire.Op[wire.None, api.List[api.WaitingBox]]{
 	Summary: "List pending join requests.",
 }
 
-// DecideJoinInput is the input of [DecideJoin].
+// DecideJoinInput is the input of [DecideJoinOp].
 type DecideJoinInput struct {
-	ID   string         `path:"id"`
-	Body api.DecideJoin `body:"json"`
+	ID   string     `path:"id"`
+	Body DecideJoin `body:"json"`
 }
 
-// DecideJoin is POST /join-requests/{id}.
-var DecideJoin = wire.Op[DecideJoinInput, wire.None]{
+// DecideJoinOp is POST /join-requests/{id}.
+var DecideJoinOp = wire.Op[DecideJoinInput, wire.None]{
 	ID:      "decideJoin",
 	Method:  http.MethodPost,
 	Path:    "/join-requests/{id}",

@@ -12,7 +12,7 @@ import (
 )
 
 // ListSecrets is GET /secrets.
-var ListSecrets = wire.Op[wire.None, api.Secrets]{
+var ListSecrets = wire.Op[wire.None, Secrets]{
 	ID:      "listSecrets",
 	Method:  http.MethodGet,
 	Path:    "/secrets",
@@ -20,8 +20,8 @@ var ListSecrets = wire.Op[wire.None, api.Secrets]{
 	Summary: "List the locations of the configuration's secrets and the keys that encrypt them. Secret values are never returned.",
 }
 
-// RotateKeys is POST /secrets/rotate.
-var RotateKeys = wire.Op[wire.Body[api.RotateKeys], api.Rotation]{
+// RotateKeysOp is POST /secrets/rotate.
+var RotateKeysOp = wire.Op[wire.Body[RotateKeys], Rotation]{
 	ID:      "rotateKeys",
 	Method:  http.MethodPost,
 	Path:    "/secrets/rotate",
@@ -31,8 +31,8 @@ var RotateKeys = wire.Op[wire.Body[api.RotateKeys], api.Rotation]{
 	Summary: "Generate a new key and re-encrypt secrets and stored messages with it, one batch per request. Repeat with the returned key until the rotation is finished.",
 }
 
-// ForgetKeys is POST /secrets/forget.
-var ForgetKeys = wire.Op[wire.Body[api.ForgetKeys], api.ForgottenKeys]{
+// ForgetKeysOp is POST /secrets/forget.
+var ForgetKeysOp = wire.Op[wire.Body[ForgetKeys], ForgottenKeys]{
 	ID:      "forgetKeys",
 	Method:  http.MethodPost,
 	Path:    "/secrets/forget",
@@ -44,7 +44,7 @@ var ForgetKeys = wire.Op[wire.Body[api.ForgetKeys], api.ForgottenKeys]{
 }
 
 // GetKeyReplacement is GET /keys/replacement.
-var GetKeyReplacement = wire.Op[wire.None, api.KeyReplacement]{
+var GetKeyReplacement = wire.Op[wire.None, KeyReplacement]{
 	ID:      "getKeyReplacement",
 	Method:  http.MethodGet,
 	Path:    "/keys/replacement",
@@ -52,8 +52,8 @@ var GetKeyReplacement = wire.Op[wire.None, api.KeyReplacement]{
 	Summary: "Get the progress of the latest replacement of the CA and all shared keys, and the credentials that must be changed separately.",
 }
 
-// ReplaceKeys is POST /keys/replacement.
-var ReplaceKeys = wire.Op[wire.Body[api.ReplaceKeys], api.KeyReplacement]{
+// ReplaceKeysOp is POST /keys/replacement.
+var ReplaceKeysOp = wire.Op[wire.Body[ReplaceKeys], KeyReplacement]{
 	ID:      "replaceKeys",
 	Method:  http.MethodPost,
 	Path:    "/keys/replacement",
@@ -64,7 +64,7 @@ var ReplaceKeys = wire.Op[wire.Body[api.ReplaceKeys], api.KeyReplacement]{
 }
 
 // ListGossipKeys is GET /gossip-keys.
-var ListGossipKeys = wire.Op[wire.None, api.List[api.KeyedNode]]{
+var ListGossipKeys = wire.Op[wire.None, api.List[KeyedNode]]{
 	ID:      "listGossipKeys",
 	Method:  http.MethodGet,
 	Path:    "/gossip-keys",
@@ -73,7 +73,7 @@ var ListGossipKeys = wire.Op[wire.None, api.List[api.KeyedNode]]{
 }
 
 // RotateGossipKeys is POST /gossip-keys/rotate.
-var RotateGossipKeys = wire.Op[wire.None, api.KeyRotation]{
+var RotateGossipKeys = wire.Op[wire.None, KeyRotation]{
 	ID:      "rotateGossipKeys",
 	Method:  http.MethodPost,
 	Path:    "/gossip-keys/rotate",

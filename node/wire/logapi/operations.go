@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
@@ -21,7 +20,7 @@ type Input struct {
 	Search    string    `query:"q" help:"case-insensitive text to find anywhere in the line"`
 	From      time.Time `query:"from" help:"start of the time range, inclusive ({time})"`
 	To        time.Time `query:"to" help:"end of the time range, exclusive ({time})"`
-	Limit     int64     `query:"limit" help:"maximum number of lines; default 500, at most 5000"`
+	Limit     int       `query:"limit" help:"maximum number of lines; default 500, at most 5000"`
 	Oldest    bool      `query:"oldest" help:"return the oldest lines instead of the newest"`
 	Before    string    `query:"before" help:"older from a previous response; returns the lines that precede it"`
 	After     string    `query:"after" help:"cursor from a previous response; returns the lines that follow it"`
@@ -29,7 +28,7 @@ type Input struct {
 }
 
 // Logs is GET /logs.
-var Logs = wire.Op[Input, api.LogLines]{
+var Logs = wire.Op[Input, LogLines]{
 	ID:      "logs",
 	Method:  http.MethodGet,
 	Path:    "/logs",

@@ -5,8 +5,8 @@ package mailboxapi
 import (
 	"net/http"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/odb"
 )
 
@@ -55,9 +55,9 @@ type MailboxResult struct {
 
 // MailboxConnection is a connection of a mailbox, with the result of its test.
 type MailboxConnection struct {
-	Name string             `json:"name"`
-	Type string             `json:"type" jsonschema:"smtp or imap"`
-	Test api.ConnectionTest `json:"test"`
+	Name string                       `json:"name"`
+	Type string                       `json:"type" jsonschema:"smtp or imap"`
+	Test connectionapi.ConnectionTest `json:"test"`
 }
 
 // ConnectMailbox is POST /mailboxes.

@@ -5,13 +5,12 @@ package nodeapi
 import (
 	"net/http"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
-// Topology is GET /topology.
-var Topology = wire.Op[wire.None, api.Topology]{
+// GetTopology is GET /topology.
+var GetTopology = wire.Op[wire.None, Topology]{
 	ID:      "topology",
 	Method:  http.MethodGet,
 	Path:    "/topology",
@@ -20,7 +19,7 @@ var Topology = wire.Op[wire.None, api.Topology]{
 }
 
 // GetNode is GET /nodes/{name}.
-var GetNode = wire.Op[wire.Name, api.NodeDetail]{
+var GetNode = wire.Op[wire.Name, NodeDetail]{
 	ID:      "getNode",
 	Method:  http.MethodGet,
 	Path:    "/nodes/{name}",
@@ -28,8 +27,8 @@ var GetNode = wire.Op[wire.Name, api.NodeDetail]{
 	Summary: "Get a node's self-reported state, connections, live metrics and the definitions it could not activate.",
 }
 
-// SetRotation is PUT /nodes/{name}/rotation.
-var SetRotation = wire.Op[wire.NameAndBody[api.SetRotation], api.Node]{
+// SetRotationOp is PUT /nodes/{name}/rotation.
+var SetRotationOp = wire.Op[wire.NameAndBody[SetRotation], Node]{
 	ID:      "setRotation",
 	Method:  http.MethodPut,
 	Path:    "/nodes/{name}/rotation",
@@ -38,8 +37,8 @@ var SetRotation = wire.Op[wire.NameAndBody[api.SetRotation], api.Node]{
 	Summary: "Bring a node online, drain it or put it into maintenance. Returns the node; work lists what is still running there.",
 }
 
-// SetWeight is PUT /nodes/{name}/weight.
-var SetWeight = wire.Op[wire.NameAndBody[api.SetWeight], api.Node]{
+// SetWeightOp is PUT /nodes/{name}/weight.
+var SetWeightOp = wire.Op[wire.NameAndBody[SetWeight], Node]{
 	ID:      "setWeight",
 	Method:  http.MethodPut,
 	Path:    "/nodes/{name}/weight",
@@ -58,7 +57,7 @@ var RemoveNode = wire.Op[wire.Name, wire.None]{
 }
 
 // RestartNode is POST /nodes/{name}/restart.
-var RestartNode = wire.Op[wire.Name, api.Node]{
+var RestartNode = wire.Op[wire.Name, Node]{
 	ID:      "restartNode",
 	Method:  http.MethodPost,
 	Path:    "/nodes/{name}/restart",
@@ -67,8 +66,8 @@ var RestartNode = wire.Op[wire.Name, api.Node]{
 	Summary: "Shut down a node gracefully so that its supervisor restarts it. Returns the node's previous state; its started field changes once the new process is running.",
 }
 
-// Balancer is GET /balancer.
-var Balancer = wire.Op[wire.None, api.Balancer]{
+// GetBalancer is GET /balancer.
+var GetBalancer = wire.Op[wire.None, Balancer]{
 	ID:      "balancer",
 	Method:  http.MethodGet,
 	Path:    "/balancer",
@@ -82,7 +81,7 @@ type RequestsInput struct {
 }
 
 // RunningRequests is GET /balancer/running.
-var RunningRequests = wire.Op[RequestsInput, api.RequestRecords]{
+var RunningRequests = wire.Op[RequestsInput, RequestRecords]{
 	ID:      "runningRequests",
 	Method:  http.MethodGet,
 	Path:    "/balancer/running",
@@ -91,7 +90,7 @@ var RunningRequests = wire.Op[RequestsInput, api.RequestRecords]{
 }
 
 // FailedRequests is GET /balancer/failed.
-var FailedRequests = wire.Op[RequestsInput, api.RequestRecords]{
+var FailedRequests = wire.Op[RequestsInput, RequestRecords]{
 	ID:      "failedRequests",
 	Method:  http.MethodGet,
 	Path:    "/balancer/failed",
@@ -100,7 +99,7 @@ var FailedRequests = wire.Op[RequestsInput, api.RequestRecords]{
 }
 
 // ListCertificates is GET /certificates.
-var ListCertificates = wire.Op[wire.None, api.Certificates]{
+var ListCertificates = wire.Op[wire.None, Certificates]{
 	ID:      "listCertificates",
 	Method:  http.MethodGet,
 	Path:    "/certificates",

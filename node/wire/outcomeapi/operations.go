@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// The values of [api.OnceRecord.Withheld] and [api.Run.Withheld].
+// The values of [OnceRecord.Withheld] and [jobapi.Run.Withheld].
 const (
 	WithheldRole     = "role"     // the caller's role is below messages.read_role
 	WithheldSettings = "settings" // messages.content=none or messages.redact applies
@@ -27,7 +27,7 @@ type ListOnceInput struct {
 }
 
 // ListOnce is GET /once.
-var ListOnce = wire.Op[ListOnceInput, api.List[api.OnceRecord]]{
+var ListOnce = wire.Op[ListOnceInput, api.List[OnceRecord]]{
 	ID:      "listOnce",
 	Method:  http.MethodGet,
 	Path:    "/once",
@@ -36,7 +36,7 @@ var ListOnce = wire.Op[ListOnceInput, api.List[api.OnceRecord]]{
 }
 
 // SettleOnce is POST /once/settle.
-var SettleOnce = wire.Op[wire.Body[api.OnceDecision], api.OnceDecided]{
+var SettleOnce = wire.Op[wire.Body[OnceDecision], OnceDecided]{
 	ID:      "settleOnce",
 	Method:  http.MethodPost,
 	Path:    "/once/settle",
@@ -47,7 +47,7 @@ var SettleOnce = wire.Op[wire.Body[api.OnceDecision], api.OnceDecided]{
 }
 
 // ReleaseOnce is POST /once/release.
-var ReleaseOnce = wire.Op[wire.Body[api.OnceDecision], api.OnceDecided]{
+var ReleaseOnce = wire.Op[wire.Body[OnceDecision], OnceDecided]{
 	ID:      "releaseOnce",
 	Method:  http.MethodPost,
 	Path:    "/once/release",

@@ -5,13 +5,12 @@ package pauseapi
 import (
 	"net/http"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
 // GetPause is GET /pause.
-var GetPause = wire.Op[wire.None, api.ClusterPause]{
+var GetPause = wire.Op[wire.None, ClusterPause]{
 	ID:      "getPause",
 	Method:  http.MethodGet,
 	Path:    "/pause",
@@ -19,8 +18,8 @@ var GetPause = wire.Op[wire.None, api.ClusterPause]{
 	Summary: "Show whether a restore or salvage has paused the cluster, with the waiting items and their backlogs.",
 }
 
-// ResumeCluster is POST /resume.
-var ResumeCluster = wire.Op[wire.Body[api.ResumeCluster], api.ClusterPause]{
+// ResumeClusterOp is POST /resume.
+var ResumeClusterOp = wire.Op[wire.Body[ResumeCluster], ClusterPause]{
 	ID:      "resumeCluster",
 	Method:  http.MethodPost,
 	Path:    "/resume",

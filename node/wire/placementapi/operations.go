@@ -6,13 +6,12 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
 // AcceptODB is POST /odb/accept.
-var AcceptODB = wire.Op[wire.None, api.AcceptedODB]{
+var AcceptODB = wire.Op[wire.None, AcceptedODB]{
 	ID:      "acceptODB",
 	Method:  http.MethodPost,
 	Path:    "/odb/accept",
@@ -32,7 +31,7 @@ var CheckODB = wire.Op[wire.None, odb.CheckReport]{
 }
 
 // ShowODBGroup is GET /odb/group.
-var ShowODBGroup = wire.Op[wire.None, api.ODBGroup]{
+var ShowODBGroup = wire.Op[wire.None, ODBGroup]{
 	ID:      "showODBGroup",
 	Method:  http.MethodGet,
 	Path:    "/odb/group",
@@ -41,7 +40,7 @@ var ShowODBGroup = wire.Op[wire.None, api.ODBGroup]{
 }
 
 // PlanRescue is GET /odb/rescue.
-var PlanRescue = wire.Op[wire.None, api.RescuedODB]{
+var PlanRescue = wire.Op[wire.None, RescuedODB]{
 	ID:      "planRescue",
 	Method:  http.MethodGet,
 	Path:    "/odb/rescue",
@@ -49,8 +48,8 @@ var PlanRescue = wire.Op[wire.None, api.RescuedODB]{
 	Summary: "Preview a rescue from the newest reachable replica: the lost nodes and what may be lost with them. Returns a conflict if there is a quorum.",
 }
 
-// RescueODB is POST /odb/rescue.
-var RescueODB = wire.Op[wire.Body[api.RescueODB], api.RescuedODB]{
+// RescueODBOp is POST /odb/rescue.
+var RescueODBOp = wire.Op[wire.Body[RescueODB], RescuedODB]{
 	ID:      "rescueODB",
 	Method:  http.MethodPost,
 	Path:    "/odb/rescue",
@@ -60,8 +59,8 @@ var RescueODB = wire.Op[wire.Body[api.RescueODB], api.RescuedODB]{
 	Summary: "Recover from permanent loss of quorum using the replica on the responding node or, if no node is named, the newest reachable one. Surviving nodes, and lost nodes that return, adopt this replica; data held only by the lost nodes is gone. Returns a conflict if there is a quorum.",
 }
 
-// RepairODB is POST /odb/repair.
-var RepairODB = wire.Op[wire.Body[api.RepairODB], api.RepairedODB]{
+// RepairODBOp is POST /odb/repair.
+var RepairODBOp = wire.Op[wire.Body[RepairODB], RepairedODB]{
 	ID:      "repairODB",
 	Method:  http.MethodPost,
 	Path:    "/odb/repair",
@@ -71,8 +70,8 @@ var RepairODB = wire.Op[wire.Body[api.RepairODB], api.RepairedODB]{
 	Summary: "Replace a replica that differs from a majority of equal replicas with their copy, and retain its files. Returns a conflict if the replica is not outvoted, or if the other voters would have no quorum meanwhile.",
 }
 
-// CopyODB is POST /odb/copy.
-var CopyODB = wire.Op[wire.Body[api.CopyODB], wire.Raw]{
+// CopyODBOp is POST /odb/copy.
+var CopyODBOp = wire.Op[wire.Body[CopyODB], wire.Raw]{
 	ID:      "copyODB",
 	Method:  http.MethodPost,
 	Path:    "/odb/copy",
@@ -94,7 +93,7 @@ var ShowStorage = wire.Op[wire.None, odb.Storage]{
 }
 
 // SetRetention is PUT /odb/storage.
-var SetRetention = wire.Op[wire.Body[api.RetentionChange], odb.Retention]{
+var SetRetention = wire.Op[wire.Body[RetentionChange], odb.Retention]{
 	ID:      "setRetention",
 	Method:  http.MethodPut,
 	Path:    "/odb/storage",

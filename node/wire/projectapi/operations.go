@@ -6,13 +6,13 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
-// Plan is POST /plan.
-var Plan = wire.Op[wire.Body[api.PlanRequest], api.Plan]{
+// PlanOp is POST /plan.
+var PlanOp = wire.Op[wire.Body[PlanRequest], Plan]{
 	ID:      "plan",
 	Method:  http.MethodPost,
 	Path:    "/plan",
@@ -24,7 +24,7 @@ var Plan = wire.Op[wire.Body[api.PlanRequest], api.Plan]{
 }
 
 // Apply is POST /apply.
-var Apply = wire.Op[wire.Body[api.ApplyRequest], api.Applied]{
+var Apply = wire.Op[wire.Body[ApplyRequest], revisionapi.Applied]{
 	ID:      "apply",
 	Method:  http.MethodPost,
 	Path:    "/apply",
@@ -58,7 +58,7 @@ type ExportProjectInput struct {
 }
 
 // ExportProject is GET /project.
-var ExportProject = wire.Op[ExportProjectInput, api.Project]{
+var ExportProject = wire.Op[ExportProjectInput, Project]{
 	ID:      "exportProject",
 	Method:  http.MethodGet,
 	Path:    "/project",

@@ -6,13 +6,12 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
 // PlanMerge is POST /merge/plan.
-var PlanMerge = wire.Op[wire.Body[api.MergeRequest], api.Merge]{
+var PlanMerge = wire.Op[wire.Body[MergeRequest], Merge]{
 	ID:      "planMerge",
 	Method:  http.MethodPost,
 	Path:    "/merge/plan",
@@ -23,8 +22,8 @@ var PlanMerge = wire.Op[wire.Body[api.MergeRequest], api.Merge]{
 	Summary: "Compare a project and the configuration with what the same source promoted before. Returns what is copied, what is retained, conflicts, risks and errors. Changes nothing.",
 }
 
-// Merge is POST /merge.
-var Merge = wire.Op[wire.Body[api.MergeRequest], api.Merge]{
+// MergeOp is POST /merge.
+var MergeOp = wire.Op[wire.Body[MergeRequest], Merge]{
 	ID:      "merge",
 	Method:  http.MethodPost,
 	Path:    "/merge",
@@ -36,7 +35,7 @@ var Merge = wire.Op[wire.Body[api.MergeRequest], api.Merge]{
 }
 
 // Revert is POST /revert.
-var Revert = wire.Op[wire.Body[api.RevertRequest], api.Merge]{
+var Revert = wire.Op[wire.Body[RevertRequest], Merge]{
 	ID:      "revert",
 	Method:  http.MethodPost,
 	Path:    "/revert",
@@ -47,8 +46,8 @@ var Revert = wire.Op[wire.Body[api.RevertRequest], api.Merge]{
 	Summary: "Undo one revision and retain later changes. It is rejected as a merge is. A dry run returns the plan.",
 }
 
-// Drift is GET /drift.
-var Drift = wire.Op[wire.None, DriftReport]{
+// GetDrift is GET /drift.
+var GetDrift = wire.Op[wire.None, DriftReport]{
 	ID:      "drift",
 	Method:  http.MethodGet,
 	Path:    "/drift",
@@ -57,7 +56,7 @@ var Drift = wire.Op[wire.None, DriftReport]{
 }
 
 // DiscardDrift is POST /drift/discard.
-var DiscardDrift = wire.Op[wire.Body[DiscardRequest], api.Merge]{
+var DiscardDrift = wire.Op[wire.Body[DiscardRequest], Merge]{
 	ID:      "discardDrift",
 	Method:  http.MethodPost,
 	Path:    "/drift/discard",
@@ -69,7 +68,7 @@ var DiscardDrift = wire.Op[wire.Body[DiscardRequest], api.Merge]{
 }
 
 // VerifyRevision is POST /verify.
-var VerifyRevision = wire.Op[wire.Body[api.VerifyRequest], api.CallVerification]{
+var VerifyRevision = wire.Op[wire.Body[VerifyRequest], CallVerification]{
 	ID:      "verifyRevision",
 	Method:  http.MethodPost,
 	Path:    "/verify",
@@ -81,7 +80,7 @@ var VerifyRevision = wire.Op[wire.Body[api.VerifyRequest], api.CallVerification]
 }
 
 // AcceptRevision is POST /verify/accept.
-var AcceptRevision = wire.Op[wire.Body[api.AcceptRequest], wire.None]{
+var AcceptRevision = wire.Op[wire.Body[AcceptRequest], wire.None]{
 	ID:      "acceptRevision",
 	Method:  http.MethodPost,
 	Path:    "/verify/accept",

@@ -1,6 +1,6 @@
 package promotionapi
 
-// The kinds of [api.VerifiedCalls] that do not count calls.
+// The kinds of [VerifiedCalls] that do not count calls.
 const (
 	// KindWorkflow counts runs. Its failures are parked runs, and its rejections are failed runs.
 	KindWorkflow = "workflow"
@@ -8,7 +8,7 @@ const (
 	KindIntegration = "integration"
 )
 
-// Further reasons why an [api.CallVerification] has not passed. The first two are failures.
+// Further reasons why an [CallVerification] has not passed. The first two are failures.
 const (
 	ReasonRunsFailed      = "runs_failed"      // too many workflow runs were parked or failed
 	ReasonRecordsRejected = "records_rejected" // an integration rejected too many records

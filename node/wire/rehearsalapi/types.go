@@ -6,11 +6,12 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 // Request has the change to rehearse. Exactly one of Merge, Integration and Packages is set.
 type Request struct {
-	Merge        *api.MergeRequest           `json:"merge,omitempty" jsonschema:"a promotion, as for POST /merge/plan"`
+	Merge        *promotionapi.MergeRequest  `json:"merge,omitempty" jsonschema:"a promotion, as for POST /merge/plan"`
 	Integration  *integrationapi.SaveRequest `json:"integration,omitempty" jsonschema:"an integration, as for saving it"`
 	Packages     []api.Package               `json:"packages,omitempty" jsonschema:"code that replaces the packages with the same names"`
 	WithoutReads *bool                       `json:"without_reads,omitempty" jsonschema:"true by default: send no query or request, and do not rehearse a sample that needs one; false sends reads to the partners"`

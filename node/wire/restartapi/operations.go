@@ -5,13 +5,12 @@ package restartapi
 import (
 	"net/http"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
 // GetRestart is GET /restart.
-var GetRestart = wire.Op[wire.None, api.RollingRestart]{
+var GetRestart = wire.Op[wire.None, RollingRestart]{
 	ID:      "getRestart",
 	Method:  http.MethodGet,
 	Path:    "/restart",
@@ -25,7 +24,7 @@ type PlanRestartInput struct {
 }
 
 // PlanRestart is GET /restart/plan.
-var PlanRestart = wire.Op[PlanRestartInput, api.RestartPlan]{
+var PlanRestart = wire.Op[PlanRestartInput, RestartPlan]{
 	ID:      "planRestart",
 	Method:  http.MethodGet,
 	Path:    "/restart/plan",
@@ -33,8 +32,8 @@ var PlanRestart = wire.Op[PlanRestartInput, api.RestartPlan]{
 	Summary: "Preview a rolling restart: the node order and the preflight checks. Changes nothing.",
 }
 
-// BeginRestart is POST /restart.
-var BeginRestart = wire.Op[wire.Body[api.BeginRestart], api.RollingRestart]{
+// BeginRestartOp is POST /restart.
+var BeginRestartOp = wire.Op[wire.Body[BeginRestart], RollingRestart]{
 	ID:      "beginRestart",
 	Method:  http.MethodPost,
 	Path:    "/restart",
@@ -46,7 +45,7 @@ var BeginRestart = wire.Op[wire.Body[api.BeginRestart], api.RollingRestart]{
 
 // AbortRestart is POST /restart/abort. It is not a DELETE, which requires confirmation on a
 // protected cluster, because nothing should delay an abort.
-var AbortRestart = wire.Op[wire.None, api.RollingRestart]{
+var AbortRestart = wire.Op[wire.None, RollingRestart]{
 	ID:      "abortRestart",
 	Method:  http.MethodPost,
 	Path:    "/restart/abort",

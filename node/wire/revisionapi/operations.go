@@ -25,7 +25,7 @@ type DefinitionHistoryInput struct {
 }
 
 // DefinitionHistory is GET /definitions/{kind}/{name}/history.
-var DefinitionHistory = wire.Op[DefinitionHistoryInput, api.List[api.Revision]]{
+var DefinitionHistory = wire.Op[DefinitionHistoryInput, api.List[Revision]]{
 	ID:      "definitionHistory",
 	Method:  http.MethodGet,
 	Path:    "/definitions/{kind}/{name}/history",
@@ -46,7 +46,7 @@ type HistoryInput struct {
 }
 
 // History is GET /history.
-var History = wire.Op[HistoryInput, api.List[api.Revision]]{
+var History = wire.Op[HistoryInput, api.List[Revision]]{
 	ID:      "history",
 	Method:  http.MethodGet,
 	Path:    "/history",
@@ -54,14 +54,14 @@ var History = wire.Op[HistoryInput, api.List[api.Revision]]{
 	Summary: "List revisions, newest first.",
 }
 
-// DiffInput is the input of [Diff].
+// DiffInput is the input of [GetDiff].
 type DiffInput struct {
 	From *int64 `query:"from" required:"handler" help:"base revision; 0 is the empty ODB"`
 	To   *int64 `query:"to" help:"target revision; defaults to the latest"`
 }
 
-// Diff is GET /diff.
-var Diff = wire.Op[DiffInput, api.Diff]{
+// GetDiff is GET /diff.
+var GetDiff = wire.Op[DiffInput, Diff]{
 	ID:      "diff",
 	Method:  http.MethodGet,
 	Path:    "/diff",
@@ -69,13 +69,13 @@ var Diff = wire.Op[DiffInput, api.Diff]{
 	Summary: "Compare two revisions.",
 }
 
-// StateInput is the input of [State].
+// StateInput is the input of [GetState].
 type StateInput struct {
 	Revision *int64 `query:"revision" help:"defaults to the latest revision"`
 }
 
-// State is GET /state.
-var State = wire.Op[StateInput, api.State]{
+// GetState is GET /state.
+var GetState = wire.Op[StateInput, State]{
 	ID:      "state",
 	Method:  http.MethodGet,
 	Path:    "/state",
@@ -84,7 +84,7 @@ var State = wire.Op[StateInput, api.State]{
 }
 
 // Rollback is POST /rollback.
-var Rollback = wire.Op[wire.Body[api.RollbackRequest], api.Applied]{
+var Rollback = wire.Op[wire.Body[RollbackRequest], Applied]{
 	ID:      "rollback",
 	Method:  http.MethodPost,
 	Path:    "/rollback",

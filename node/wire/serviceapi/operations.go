@@ -12,7 +12,7 @@ import (
 )
 
 // ListServices is GET /services.
-var ListServices = wire.Op[wire.None, api.List[api.Service]]{
+var ListServices = wire.Op[wire.None, api.List[Service]]{
 	ID:      "listServices",
 	Method:  http.MethodGet,
 	Path:    "/services",
@@ -21,7 +21,7 @@ var ListServices = wire.Op[wire.None, api.List[api.Service]]{
 }
 
 // ShowService is GET /services/{name}.
-var ShowService = wire.Op[wire.Name, api.Service]{
+var ShowService = wire.Op[wire.Name, Service]{
 	ID:      "showService",
 	Method:  http.MethodGet,
 	Path:    "/services/{name}",
@@ -30,7 +30,7 @@ var ShowService = wire.Op[wire.Name, api.Service]{
 }
 
 // ListVersions is GET /services/{name}/versions.
-var ListVersions = wire.Op[wire.Name, api.List[api.Version]]{
+var ListVersions = wire.Op[wire.Name, api.List[Version]]{
 	ID:      "listVersions",
 	Method:  http.MethodGet,
 	Path:    "/services/{name}/versions",
@@ -45,7 +45,7 @@ type ShowSourceInput struct {
 }
 
 // ShowSource is GET /services/{name}/source.
-var ShowSource = wire.Op[ShowSourceInput, api.Source]{
+var ShowSource = wire.Op[ShowSourceInput, Source]{
 	ID:      "showSource",
 	Method:  http.MethodGet,
 	Path:    "/services/{name}/source",
@@ -53,8 +53,8 @@ var ShowSource = wire.Op[ShowSourceInput, api.Source]{
 	Summary: "Get the files of a version of a service's package.",
 }
 
-// RollbackService is POST /services/{name}/rollback.
-var RollbackService = wire.Op[wire.NameAndBody[api.RollbackService], api.Deployed]{
+// RollbackServiceOp is POST /services/{name}/rollback.
+var RollbackServiceOp = wire.Op[wire.NameAndBody[RollbackService], Deployed]{
 	ID:      "rollbackService",
 	Method:  http.MethodPost,
 	Path:    "/services/{name}/rollback",
@@ -65,7 +65,7 @@ var RollbackService = wire.Op[wire.NameAndBody[api.RollbackService], api.Deploye
 }
 
 // ListCalls is GET /services/{name}/calls.
-var ListCalls = wire.Op[wire.Name, api.Calls]{
+var ListCalls = wire.Op[wire.Name, Calls]{
 	ID:      "listCalls",
 	Method:  http.MethodGet,
 	Path:    "/services/{name}/calls",
@@ -74,7 +74,7 @@ var ListCalls = wire.Op[wire.Name, api.Calls]{
 }
 
 // CheckPackages is POST /services/check.
-var CheckPackages = wire.Op[wire.Body[api.CheckRequest], api.List[api.CheckedPackage]]{
+var CheckPackages = wire.Op[wire.Body[CheckRequest], api.List[CheckedPackage]]{
 	ID:      "checkPackages",
 	Method:  http.MethodPost,
 	Path:    "/services/check",
@@ -87,7 +87,7 @@ var CheckPackages = wire.Op[wire.Body[api.CheckRequest], api.List[api.CheckedPac
 }
 
 // TestPackage is POST /services/test.
-var TestPackage = wire.Op[wire.Body[api.TestRequest], api.TestReport]{
+var TestPackage = wire.Op[wire.Body[TestRequest], TestReport]{
 	ID:      "testPackage",
 	Method:  http.MethodPost,
 	Path:    "/services/test",
@@ -99,7 +99,7 @@ var TestPackage = wire.Op[wire.Body[api.TestRequest], api.TestReport]{
 }
 
 // Deploy is POST /deploy.
-var Deploy = wire.Op[wire.Body[api.DeployRequest], api.Deployed]{
+var Deploy = wire.Op[wire.Body[DeployRequest], Deployed]{
 	ID:      "deploy",
 	Method:  http.MethodPost,
 	Path:    "/deploy",

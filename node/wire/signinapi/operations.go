@@ -7,12 +7,14 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
 )
 
-// Me is GET /me.
-var Me = wire.Op[wire.None, api.Me]{
+// GetMe is GET /me.
+var GetMe = wire.Op[wire.None, Me]{
 	ID:      "me",
 	Method:  http.MethodGet,
 	Path:    "/me",
@@ -20,8 +22,8 @@ var Me = wire.Op[wire.None, api.Me]{
 	Summary: "Get the caller's identity and role.",
 }
 
-// SignIn is POST /session.
-var SignIn = wire.Op[wire.Body[api.SignIn], api.Me]{
+// SignInOp is POST /session.
+var SignInOp = wire.Op[wire.Body[SignIn], Me]{
 	ID:      "signIn",
 	Method:  http.MethodPost,
 	Path:    "/session",
@@ -30,8 +32,8 @@ var SignIn = wire.Op[wire.Body[api.SignIn], api.Me]{
 	Summary: "Sign in with a password or bearer token. Returns a session cookie and a CSRF token to send as X-CSRF-Token with every write, or a bearer token if the token field is set. No prior authentication required.",
 }
 
-// RenewSignIn is POST /session/renew.
-var RenewSignIn = wire.Op[wire.Body[api.RenewSignIn], api.Me]{
+// RenewSignInOp is POST /session/renew.
+var RenewSignInOp = wire.Op[wire.Body[RenewSignIn], Me]{
 	ID:      "renewSignIn",
 	Method:  http.MethodPost,
 	Path:    "/session/renew",
@@ -53,8 +55,8 @@ var SignOut = wire.Op[SignOutInput, wire.None]{
 	Summary: "Sign out: end the cookie session, or revoke the request's bearer token.",
 }
 
-// Claim is POST /claim.
-var Claim = wire.Op[wire.Body[api.Claim], api.Claimed]{
+// ClaimOp is POST /claim.
+var ClaimOp = wire.Op[wire.Body[Claim], Claimed]{
 	ID:      "claim",
 	Method:  http.MethodPost,
 	Path:    "/claim",
@@ -64,7 +66,7 @@ var Claim = wire.Op[wire.Body[api.Claim], api.Claimed]{
 }
 
 // NewClaimCode is POST /claim-code.
-var NewClaimCode = wire.Op[wire.None, api.ClaimCode]{
+var NewClaimCode = wire.Op[wire.None, ClaimCode]{
 	ID:      "newClaimCode",
 	Method:  http.MethodPost,
 	Path:    "/claim-code",
@@ -74,8 +76,8 @@ var NewClaimCode = wire.Op[wire.None, api.ClaimCode]{
 	Summary: "Generate a new one-time claim code on this node, invalidating the previous one.",
 }
 
-// ChangePassword is POST /me/password.
-var ChangePassword = wire.Op[wire.Body[api.ChangePassword], wire.None]{
+// ChangePasswordOp is POST /me/password.
+var ChangePasswordOp = wire.Op[wire.Body[ChangePassword], wire.None]{
 	ID:      "changePassword",
 	Method:  http.MethodPost,
 	Path:    "/me/password",
@@ -86,7 +88,7 @@ var ChangePassword = wire.Op[wire.Body[api.ChangePassword], wire.None]{
 }
 
 // ListIdentityProviders is GET /identity-providers.
-var ListIdentityProviders = wire.Op[wire.None, api.List[api.IdentityProvider]]{
+var ListIdentityProviders = wire.Op[wire.None, api.List[IdentityProvider]]{
 	ID:      "listIdentityProviders",
 	Method:  http.MethodGet,
 	Path:    "/identity-providers",
@@ -94,15 +96,15 @@ var ListIdentityProviders = wire.Op[wire.None, api.List[api.IdentityProvider]]{
 }
 
 // StartOIDC is POST /session/oidc/start.
-var StartOIDC = wire.Op[wire.Body[api.StartOIDC], api.OIDCFlow]{
+var StartOIDC = wire.Op[wire.Body[base.StartOIDC], base.OIDCFlow]{
 	ID:      "startOIDC",
 	Method:  http.MethodPost,
 	Path:    "/session/oidc/start",
 	Summary: "Start a sign-in with OpenID Connect: the code flow with PKCE, or the device flow. No prior authentication required.",
 }
 
-// FinishOIDC is POST /session/oidc/finish.
-var FinishOIDC = wire.Op[wire.Body[api.FinishOIDC], api.Me]{
+// FinishOIDCOp is POST /session/oidc/finish.
+var FinishOIDCOp = wire.Op[wire.Body[FinishOIDC], Me]{
 	ID:      "finishOIDC",
 	Method:  http.MethodPost,
 	Path:    "/session/oidc/finish",
@@ -110,8 +112,8 @@ var FinishOIDC = wire.Op[wire.Body[api.FinishOIDC], api.Me]{
 	Summary: "Finish a sign-in with OpenID Connect, on any node. A device flow returns 409 authorization_pending or slow_down until the user has confirmed it. No prior authentication required.",
 }
 
-// TestSignIn is POST /identity-providers/{name}/test.
-var TestSignIn = wire.Op[wire.NameAndBody[api.TestSignIn], api.SignInReport]{
+// TestSignInOp is POST /identity-providers/{name}/test.
+var TestSignInOp = wire.Op[wire.NameAndBody[TestSignIn], SignInReport]{
 	ID:      "testSignIn",
 	Method:  http.MethodPost,
 	Path:    "/identity-providers/{name}/test",
@@ -121,7 +123,7 @@ var TestSignIn = wire.Op[wire.NameAndBody[api.TestSignIn], api.SignInReport]{
 }
 
 // ShowSecondFactor is GET /me/second-factor.
-var ShowSecondFactor = wire.Op[wire.None, api.SecondFactor]{
+var ShowSecondFactor = wire.Op[wire.None, accessapi.SecondFactor]{
 	ID:      "showSecondFactor",
 	Method:  http.MethodGet,
 	Path:    "/me/second-factor",
@@ -130,7 +132,7 @@ var ShowSecondFactor = wire.Op[wire.None, api.SecondFactor]{
 }
 
 // StartEnrollment is POST /me/second-factor/enrollment.
-var StartEnrollment = wire.Op[wire.None, api.Enrollment]{
+var StartEnrollment = wire.Op[wire.None, base.Enrollment]{
 	ID:      "startEnrollment",
 	Method:  http.MethodPost,
 	Path:    "/me/second-factor/enrollment",
@@ -139,8 +141,8 @@ var StartEnrollment = wire.Op[wire.None, api.Enrollment]{
 	Summary: "Generate a TOTP key and recovery codes for the caller. They are returned only in this response, and have no effect until they are enabled.",
 }
 
-// EnableSecondFactor is POST /me/second-factor/enable.
-var EnableSecondFactor = wire.Op[wire.Body[api.EnableSecondFactor], api.SecondFactor]{
+// EnableSecondFactorOp is POST /me/second-factor/enable.
+var EnableSecondFactorOp = wire.Op[wire.Body[EnableSecondFactor], accessapi.SecondFactor]{
 	ID:      "enableSecondFactor",
 	Method:  http.MethodPost,
 	Path:    "/me/second-factor/enable",
@@ -150,8 +152,8 @@ var EnableSecondFactor = wire.Op[wire.Body[api.EnableSecondFactor], api.SecondFa
 	Summary: "Complete an enrollment, replacing any previous second factor of the caller. The account's other sign-ins end.",
 }
 
-// DisableSecondFactor is POST /me/second-factor/disable.
-var DisableSecondFactor = wire.Op[wire.Body[api.DisableSecondFactor], api.SecondFactor]{
+// DisableSecondFactorOp is POST /me/second-factor/disable.
+var DisableSecondFactorOp = wire.Op[wire.Body[DisableSecondFactor], accessapi.SecondFactor]{
 	ID:      "disableSecondFactor",
 	Method:  http.MethodPost,
 	Path:    "/me/second-factor/disable",

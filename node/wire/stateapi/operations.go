@@ -5,7 +5,6 @@ package stateapi
 import (
 	"net/http"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
@@ -18,7 +17,7 @@ type ListKeyValuesInput struct {
 }
 
 // ListKeyValues is GET /kv.
-var ListKeyValues = wire.Op[ListKeyValuesInput, api.KeyValues]{
+var ListKeyValues = wire.Op[ListKeyValuesInput, KeyValues]{
 	ID:      "listKeyValues",
 	Method:  http.MethodGet,
 	Path:    "/kv",
@@ -32,7 +31,7 @@ type Key struct {
 }
 
 // ShowKeyValue is GET /kv/{key}.
-var ShowKeyValue = wire.Op[Key, api.KeyValue]{
+var ShowKeyValue = wire.Op[Key, KeyValue]{
 	ID:      "showKeyValue",
 	Method:  http.MethodGet,
 	Path:    "/kv/{key}",
@@ -42,12 +41,12 @@ var ShowKeyValue = wire.Op[Key, api.KeyValue]{
 
 // PutKeyValueInput is the input of [PutKeyValue].
 type PutKeyValueInput struct {
-	Key  string          `path:"key"`
-	Body api.SetKeyValue `body:"json"`
+	Key  string      `path:"key"`
+	Body SetKeyValue `body:"json"`
 }
 
 // PutKeyValue is PUT /kv/{key}.
-var PutKeyValue = wire.Op[PutKeyValueInput, api.KeyValue]{
+var PutKeyValue = wire.Op[PutKeyValueInput, KeyValue]{
 	ID:       "putKeyValue",
 	Method:   http.MethodPut,
 	Path:     "/kv/{key}",
@@ -67,8 +66,8 @@ var DeleteKeyValue = wire.Op[Key, wire.None]{
 	Summary: "Delete a key/value store entry: a value, list or hash.",
 }
 
-// ImportDictionary is POST /dictionaries/{name}/import.
-var ImportDictionary = wire.Op[wire.NameAndBody[api.ImportDictionary], api.ImportedDictionary]{
+// ImportDictionaryOp is POST /dictionaries/{name}/import.
+var ImportDictionaryOp = wire.Op[wire.NameAndBody[ImportDictionary], ImportedDictionary]{
 	ID:       "importDictionary",
 	Method:   http.MethodPost,
 	Path:     "/dictionaries/{name}/import",
@@ -106,7 +105,7 @@ type TranslateInput struct {
 }
 
 // Translate is GET /dictionaries/{name}/translate.
-var Translate = wire.Op[TranslateInput, api.Translated]{
+var Translate = wire.Op[TranslateInput, Translated]{
 	ID:      "translate",
 	Method:  http.MethodGet,
 	Path:    "/dictionaries/{name}/translate",

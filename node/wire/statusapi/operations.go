@@ -7,11 +7,13 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb"
 )
 
-// Health is GET /health.
-var Health = wire.Op[wire.None, api.Health]{
+// GetHealth is GET /health.
+var GetHealth = wire.Op[wire.None, Health]{
 	ID:      "health",
 	Method:  http.MethodGet,
 	Path:    "/health",
@@ -28,8 +30,8 @@ var OpenAPI = wire.Op[wire.None, wire.Raw]{
 	Summary: "Get the OpenAPI document for this API.",
 }
 
-// Status is GET /status.
-var Status = wire.Op[wire.None, api.Status]{
+// GetStatus is GET /status.
+var GetStatus = wire.Op[wire.None, Status]{
 	ID:      "status",
 	Method:  http.MethodGet,
 	Path:    "/status",
@@ -38,7 +40,7 @@ var Status = wire.Op[wire.None, api.Status]{
 }
 
 // ListNodes is GET /nodes.
-var ListNodes = wire.Op[wire.None, api.List[api.Node]]{
+var ListNodes = wire.Op[wire.None, api.List[nodeapi.Node]]{
 	ID:      "listNodes",
 	Method:  http.MethodGet,
 	Path:    "/nodes",
@@ -46,13 +48,13 @@ var ListNodes = wire.Op[wire.None, api.List[api.Node]]{
 	Summary: "List the cluster's nodes.",
 }
 
-// StatsInput is the input of [Stats].
+// StatsInput is the input of [GetStats].
 type StatsInput struct {
 	All bool `query:"all" help:"aggregate the metrics of all nodes; nodes that do not respond within one second are listed as missing"`
 }
 
-// Stats is GET /stats.
-var Stats = wire.Op[StatsInput, api.Stats]{
+// GetStats is GET /stats.
+var GetStats = wire.Op[StatsInput, Stats]{
 	ID:      "stats",
 	Method:  http.MethodGet,
 	Path:    "/stats",
@@ -66,7 +68,7 @@ type ListConnectionsInput struct {
 }
 
 // ListConnections is GET /connections.
-var ListConnections = wire.Op[ListConnectionsInput, api.List[api.Connection]]{
+var ListConnections = wire.Op[ListConnectionsInput, api.List[connectionapi.Connection]]{
 	ID:      "listConnections",
 	Method:  http.MethodGet,
 	Path:    "/connections",
@@ -75,7 +77,7 @@ var ListConnections = wire.Op[ListConnectionsInput, api.List[api.Connection]]{
 }
 
 // ListProblems is GET /problems.
-var ListProblems = wire.Op[wire.None, api.List[api.NodeProblem]]{
+var ListProblems = wire.Op[wire.None, api.List[NodeProblem]]{
 	ID:      "listProblems",
 	Method:  http.MethodGet,
 	Path:    "/problems",
@@ -83,13 +85,13 @@ var ListProblems = wire.Op[wire.None, api.List[api.NodeProblem]]{
 	Summary: "List definitions that could not be activated, with the reasons, for all responding nodes.",
 }
 
-// EventsInput is the input of [Events].
+// EventsInput is the input of [GetEvents].
 type EventsInput struct {
 	After string `query:"after" help:"cursor from the previous response"`
 }
 
-// Events is GET /events.
-var Events = wire.Op[EventsInput, api.Events]{
+// GetEvents is GET /events.
+var GetEvents = wire.Op[EventsInput, Events]{
 	ID:      "events",
 	Method:  http.MethodGet,
 	Path:    "/events",

@@ -12,7 +12,7 @@ import (
 )
 
 // ListSupportParts is GET /support/parts.
-var ListSupportParts = wire.Op[wire.None, api.List[api.SupportPart]]{
+var ListSupportParts = wire.Op[wire.None, api.List[SupportPart]]{
 	ID:      "listSupportParts",
 	Method:  http.MethodGet,
 	Path:    "/support/parts",
@@ -38,7 +38,7 @@ var Support = wire.Op[BundleInput, wire.Raw]{
 }
 
 // ListNodeSettings is GET /nodes/{name}/settings.
-var ListNodeSettings = wire.Op[wire.Name, api.List[api.NodeSetting]]{
+var ListNodeSettings = wire.Op[wire.Name, api.List[NodeSetting]]{
 	ID:      "listNodeSettings",
 	Method:  http.MethodGet,
 	Path:    "/nodes/{name}/settings",

@@ -6,12 +6,11 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
-// Input is the input of [Figures].
+// Input is the input of [GetFigures].
 type Input struct {
 	Scope   string    `query:"scope" help:"service (default), channel, outgoing or node"`
 	Name    string    `query:"name" help:"filter by name"`
@@ -23,8 +22,8 @@ type Input struct {
 	Limit   int64     `query:"limit" help:"maximum number of names; defaults to all"`
 }
 
-// Figures is GET /figures.
-var Figures = wire.Op[Input, api.FiguresRange]{
+// GetFigures is GET /figures.
+var GetFigures = wire.Op[Input, FiguresRange]{
 	ID:      "figures",
 	Method:  http.MethodGet,
 	Path:    "/figures",

@@ -3,10 +3,12 @@ package todoapi
 import (
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -119,20 +121,20 @@ type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 	Restored    bool      `json:"restored,omitempty" jsonschema:"failed_runs: some failed before a restore, so their reruns park before each step; failed_messages and rejected_records: those up to as_of predate a restore, so only a resend with overwrite_newer sends them"`
 	NotDeployed bool      `json:"not_deployed,omitempty" jsonschema:"parked_run and failed_runs: the workflow was renamed or removed; migrate the runs to its new name, or end them"`
 
-	Waiting int64             `json:"waiting,omitempty" jsonschema:"with the reason queue_stopped: the messages that wait in the queue"`
-	Backlog *api.Subscription `json:"backlog,omitempty" jsonschema:"only for backlog"`
-	Lost    *TodoPeriod       `json:"lost,omitempty" jsonschema:"request_ids, and a paused backlog or source: the period whose work the restored cluster does not know"`
+	Waiting int64                  `json:"waiting,omitempty" jsonschema:"with the reason queue_stopped: the messages that wait in the queue"`
+	Backlog *topicapi.Subscription `json:"backlog,omitempty" jsonschema:"only for backlog"`
+	Lost    *TodoPeriod            `json:"lost,omitempty" jsonschema:"request_ids, and a paused backlog or source: the period whose work the restored cluster does not know"`
 
 	Position *channelapi.PositionReset `json:"position,omitempty" jsonschema:"only for position_reset"`
 
-	Runs     []TodoRun         `json:"runs,omitempty" jsonschema:"approval, parked_run, failed_runs and paused: up to 20 of the runs"`
-	Outcomes []api.OnceRecord  `json:"outcomes,omitempty" jsonschema:"outcome: the oldest 20"`
-	JobRuns  []TodoJobRun      `json:"job_runs,omitempty" jsonschema:"job_run: the oldest 20"`
-	Records  []TodoRecord      `json:"records,omitempty" jsonschema:"rejected_records: the oldest 20"`
-	Failure  *api.FailureGroup `json:"failure,omitempty" jsonschema:"failed_messages: their group, whose cause selects them"`
-	Messages []api.Message     `json:"messages,omitempty" jsonschema:"failed_messages: up to 20 to use instead of the cause, if others in the group wait for an unknown outcome; resend them with skip_resolved"`
-	Input    *TodoInput        `json:"input,omitempty" jsonschema:"only for changed_input"`
-	Join     *TodoJoin         `json:"join,omitempty" jsonschema:"only for join_request"`
+	Runs     []TodoRun                `json:"runs,omitempty" jsonschema:"approval, parked_run, failed_runs and paused: up to 20 of the runs"`
+	Outcomes []outcomeapi.OnceRecord  `json:"outcomes,omitempty" jsonschema:"outcome: the oldest 20"`
+	JobRuns  []TodoJobRun             `json:"job_runs,omitempty" jsonschema:"job_run: the oldest 20"`
+	Records  []TodoRecord             `json:"records,omitempty" jsonschema:"rejected_records: the oldest 20"`
+	Failure  *messageapi.FailureGroup `json:"failure,omitempty" jsonschema:"failed_messages: their group, whose cause selects them"`
+	Messages []messageapi.Message     `json:"messages,omitempty" jsonschema:"failed_messages: up to 20 to use instead of the cause, if others in the group wait for an unknown outcome; resend them with skip_resolved"`
+	Input    *TodoInput               `json:"input,omitempty" jsonschema:"only for changed_input"`
+	Join     *TodoJoin                `json:"join,omitempty" jsonschema:"only for join_request"`
 
 	Setting *TodoSetting `json:"setting,omitempty" jsonschema:"only for setting"`
 

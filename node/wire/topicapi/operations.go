@@ -12,7 +12,7 @@ import (
 )
 
 // ListSubscriptions is GET /subscriptions.
-var ListSubscriptions = wire.Op[wire.None, api.List[api.Subscription]]{
+var ListSubscriptions = wire.Op[wire.None, api.List[Subscription]]{
 	ID:      "listSubscriptions",
 	Method:  http.MethodGet,
 	Path:    "/subscriptions",
@@ -27,7 +27,7 @@ type PurgeSubscriptionInput struct {
 }
 
 // PurgeSubscription is POST /subscriptions/{id}/purge.
-var PurgeSubscription = wire.Op[PurgeSubscriptionInput, api.Purged]{
+var PurgeSubscription = wire.Op[PurgeSubscriptionInput, Purged]{
 	ID:      "purgeSubscription",
 	Method:  http.MethodPost,
 	Path:    "/subscriptions/{id}/purge",
@@ -39,12 +39,12 @@ var PurgeSubscription = wire.Op[PurgeSubscriptionInput, api.Purged]{
 
 // MoveSubscriptionInput is the input of [MoveSubscription].
 type MoveSubscriptionInput struct {
-	ID   string          `path:"id"`
-	Body api.MoveBacklog `body:"json"`
+	ID   string      `path:"id"`
+	Body MoveBacklog `body:"json"`
 }
 
 // MoveSubscription is POST /subscriptions/{id}/move.
-var MoveSubscription = wire.Op[MoveSubscriptionInput, api.MovedBacklog]{
+var MoveSubscription = wire.Op[MoveSubscriptionInput, MovedBacklog]{
 	ID:      "moveSubscription",
 	Method:  http.MethodPost,
 	Path:    "/subscriptions/{id}/move",
@@ -54,8 +54,8 @@ var MoveSubscription = wire.Op[MoveSubscriptionInput, api.MovedBacklog]{
 	Summary: "Append an orphaned backlog to the queue of a channel, in its original order. Repeat the request to resume an interrupted move.",
 }
 
-// Publish is POST /topics/{name}/publish.
-var Publish = wire.Op[wire.NameAndBody[api.Publish], api.Published]{
+// PublishOp is POST /topics/{name}/publish.
+var PublishOp = wire.Op[wire.NameAndBody[Publish], Published]{
 	ID:      "publish",
 	Method:  http.MethodPost,
 	Path:    "/topics/{name}/publish",

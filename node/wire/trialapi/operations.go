@@ -6,13 +6,12 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
 // TryPackage is POST /services/try.
-var TryPackage = wire.Op[wire.Body[api.TrialRequest], api.Trial]{
+var TryPackage = wire.Op[wire.Body[TrialRequest], Trial]{
 	ID:      "tryPackage",
 	Method:  http.MethodPost,
 	Path:    "/services/try",
@@ -24,7 +23,7 @@ var TryPackage = wire.Op[wire.Body[api.TrialRequest], api.Trial]{
 }
 
 // PreviewSample is POST /channels/preview.
-var PreviewSample = wire.Op[wire.Body[api.SampleRequest], api.SampleResult]{
+var PreviewSample = wire.Op[wire.Body[SampleRequest], SampleResult]{
 	ID:      "previewSample",
 	Method:  http.MethodPost,
 	Path:    "/channels/preview",
@@ -37,7 +36,7 @@ var PreviewSample = wire.Op[wire.Body[api.SampleRequest], api.SampleResult]{
 }
 
 // ListTables is GET /connections/{name}/tables.
-var ListTables = wire.Op[wire.Name, api.SQLTables]{
+var ListTables = wire.Op[wire.Name, SQLTables]{
 	ID:      "listTables",
 	Method:  http.MethodGet,
 	Path:    "/connections/{name}/tables",
@@ -53,7 +52,7 @@ type ListColumnsInput struct {
 }
 
 // ListColumns is GET /connections/{name}/columns.
-var ListColumns = wire.Op[ListColumnsInput, api.SQLColumns]{
+var ListColumns = wire.Op[ListColumnsInput, SQLColumns]{
 	ID:      "listColumns",
 	Method:  http.MethodGet,
 	Path:    "/connections/{name}/columns",

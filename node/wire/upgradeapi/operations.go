@@ -8,12 +8,13 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/odb"
 )
 
 // GetUpgrade is GET /upgrade.
-var GetUpgrade = wire.Op[wire.None, api.Upgrade]{
+var GetUpgrade = wire.Op[wire.None, Upgrade]{
 	ID:      "getUpgrade",
 	Method:  http.MethodGet,
 	Path:    "/upgrade",
@@ -21,8 +22,8 @@ var GetUpgrade = wire.Op[wire.None, api.Upgrade]{
 	Summary: "Get the progress of this node's latest binary upgrade. The request blocks during the switchover.",
 }
 
-// BeginUpgrade is POST /upgrade.
-var BeginUpgrade = wire.Op[wire.Body[api.BeginUpgrade], api.Upgrade]{
+// BeginUpgradeOp is POST /upgrade.
+var BeginUpgradeOp = wire.Op[wire.Body[BeginUpgrade], Upgrade]{
 	ID:      "beginUpgrade",
 	Method:  http.MethodPost,
 	Path:    "/upgrade",
@@ -33,7 +34,7 @@ var BeginUpgrade = wire.Op[wire.Body[api.BeginUpgrade], api.Upgrade]{
 }
 
 // GetClusterUpgrade is GET /upgrade/cluster.
-var GetClusterUpgrade = wire.Op[wire.None, api.ClusterUpgrade]{
+var GetClusterUpgrade = wire.Op[wire.None, ClusterUpgrade]{
 	ID:      "getClusterUpgrade",
 	Method:  http.MethodGet,
 	Path:    "/upgrade/cluster",
@@ -42,7 +43,7 @@ var GetClusterUpgrade = wire.Op[wire.None, api.ClusterUpgrade]{
 }
 
 // ListUpgradeMembers is GET /upgrade/cluster/members.
-var ListUpgradeMembers = wire.Op[wire.None, api.List[api.UpgradeMember]]{
+var ListUpgradeMembers = wire.Op[wire.None, api.List[UpgradeMember]]{
 	ID:      "listUpgradeMembers",
 	Method:  http.MethodGet,
 	Path:    "/upgrade/cluster/members",
@@ -57,20 +58,20 @@ type UploadBinaryInput struct {
 }
 
 // UploadBinary is POST /upgrade/cluster/binaries.
-var UploadBinary = wire.Op[UploadBinaryInput, api.UpgradeBinary]{
+var UploadBinary = wire.Op[UploadBinaryInput, base.UpgradeBinary]{
 	ID:      "uploadBinary",
 	Method:  http.MethodPost,
 	Path:    "/upgrade/cluster/binaries",
 	Role:    odb.Admin,
 	Effect:  wire.Mutating,
 	Status:  http.StatusCreated,
-	MaxBody: api.MaxBinary,
+	MaxBody: base.MaxBinary,
 	Timeout: 2 * time.Hour,
 	Summary: "Upload a signed binary of at most 512 MiB for a cluster upgrade. It replaces this node's previous upload for the same platform.",
 }
 
-// BeginClusterUpgrade is POST /upgrade/cluster.
-var BeginClusterUpgrade = wire.Op[wire.Body[api.BeginClusterUpgrade], api.ClusterUpgrade]{
+// BeginClusterUpgradeOp is POST /upgrade/cluster.
+var BeginClusterUpgradeOp = wire.Op[wire.Body[BeginClusterUpgrade], ClusterUpgrade]{
 	ID:      "beginClusterUpgrade",
 	Method:  http.MethodPost,
 	Path:    "/upgrade/cluster",
@@ -81,7 +82,7 @@ var BeginClusterUpgrade = wire.Op[wire.Body[api.BeginClusterUpgrade], api.Cluste
 }
 
 // AbortClusterUpgrade is POST /upgrade/cluster/abort.
-var AbortClusterUpgrade = wire.Op[wire.None, api.ClusterUpgrade]{
+var AbortClusterUpgrade = wire.Op[wire.None, ClusterUpgrade]{
 	ID:      "abortClusterUpgrade",
 	Method:  http.MethodPost,
 	Path:    "/upgrade/cluster/abort",

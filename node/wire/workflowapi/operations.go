@@ -19,7 +19,7 @@ const (
 )
 
 // ListWorkflows is GET /workflows.
-var ListWorkflows = wire.Op[wire.None, api.List[api.Workflow]]{
+var ListWorkflows = wire.Op[wire.None, api.List[Workflow]]{
 	ID:      "listWorkflows",
 	Method:  http.MethodGet,
 	Path:    "/workflows",
@@ -39,7 +39,7 @@ type ListWorkflowRunsInput struct {
 }
 
 // ListWorkflowRuns is GET /workflow-runs.
-var ListWorkflowRuns = wire.Op[ListWorkflowRunsInput, api.List[api.WorkflowRun]]{
+var ListWorkflowRuns = wire.Op[ListWorkflowRunsInput, api.List[WorkflowRun]]{
 	ID:      "listWorkflowRuns",
 	Method:  http.MethodGet,
 	Path:    "/workflow-runs",
@@ -55,7 +55,7 @@ type ShowWorkflowRunInput struct {
 }
 
 // ShowWorkflowRun is GET /workflow-run.
-var ShowWorkflowRun = wire.Op[ShowWorkflowRunInput, api.WorkflowRunDetail]{
+var ShowWorkflowRun = wire.Op[ShowWorkflowRunInput, WorkflowRunDetail]{
 	ID:      "showWorkflowRun",
 	Method:  http.MethodGet,
 	Path:    "/workflow-run",
@@ -64,7 +64,7 @@ var ShowWorkflowRun = wire.Op[ShowWorkflowRunInput, api.WorkflowRunDetail]{
 }
 
 // SignalWorkflowRuns is POST /workflow-runs/signal.
-var SignalWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]]{
+var SignalWorkflowRuns = wire.Op[wire.Body[WorkflowAction], api.List[WorkflowOutcome]]{
 	ID:      "signalWorkflowRuns",
 	Method:  http.MethodPost,
 	Path:    "/workflow-runs/signal",
@@ -78,7 +78,7 @@ var SignalWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.Wor
 }
 
 // RetryWorkflowRuns is POST /workflow-runs/retry.
-var RetryWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]]{
+var RetryWorkflowRuns = wire.Op[wire.Body[WorkflowAction], api.List[WorkflowOutcome]]{
 	ID:      "retryWorkflowRuns",
 	Method:  http.MethodPost,
 	Path:    "/workflow-runs/retry",
@@ -90,7 +90,7 @@ var RetryWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.Work
 }
 
 // SettleWorkflowRuns is POST /workflow-runs/settle.
-var SettleWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]]{
+var SettleWorkflowRuns = wire.Op[wire.Body[WorkflowAction], api.List[WorkflowOutcome]]{
 	ID:      "settleWorkflowRuns",
 	Method:  http.MethodPost,
 	Path:    "/workflow-runs/settle",
@@ -104,7 +104,7 @@ var SettleWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.Wor
 }
 
 // CancelWorkflowRuns is POST /workflow-runs/cancel.
-var CancelWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]]{
+var CancelWorkflowRuns = wire.Op[wire.Body[WorkflowAction], api.List[WorkflowOutcome]]{
 	ID:      "cancelWorkflowRuns",
 	Method:  http.MethodPost,
 	Path:    "/workflow-runs/cancel",
@@ -116,7 +116,7 @@ var CancelWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.Wor
 }
 
 // ResumeWorkflowRuns is POST /workflow-runs/resume.
-var ResumeWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]]{
+var ResumeWorkflowRuns = wire.Op[wire.Body[WorkflowAction], api.List[WorkflowOutcome]]{
 	ID:      "resumeWorkflowRuns",
 	Method:  http.MethodPost,
 	Path:    "/workflow-runs/resume",
@@ -128,7 +128,7 @@ var ResumeWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.Wor
 }
 
 // MigrateWorkflowRuns is POST /workflow-runs/migrate.
-var MigrateWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]]{
+var MigrateWorkflowRuns = wire.Op[wire.Body[WorkflowAction], api.List[WorkflowOutcome]]{
 	ID:      "migrateWorkflowRuns",
 	Method:  http.MethodPost,
 	Path:    "/workflow-runs/migrate",
@@ -140,7 +140,7 @@ var MigrateWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.Wo
 }
 
 // RerunWorkflowRuns is POST /workflow-runs/rerun.
-var RerunWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]]{
+var RerunWorkflowRuns = wire.Op[wire.Body[WorkflowAction], api.List[WorkflowOutcome]]{
 	ID:      "rerunWorkflowRuns",
 	Method:  http.MethodPost,
 	Path:    "/workflow-runs/rerun",
@@ -152,7 +152,7 @@ var RerunWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.Work
 }
 
 // CloseWorkflowRuns is POST /workflow-runs/close.
-var CloseWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]]{
+var CloseWorkflowRuns = wire.Op[wire.Body[WorkflowAction], api.List[WorkflowOutcome]]{
 	ID:      "closeWorkflowRuns",
 	Method:  http.MethodPost,
 	Path:    "/workflow-runs/close",
@@ -164,7 +164,7 @@ var CloseWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.Work
 }
 
 // ExtendWorkflowRuns is POST /workflow-runs/extend.
-var ExtendWorkflowRuns = wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]]{
+var ExtendWorkflowRuns = wire.Op[wire.Body[WorkflowAction], api.List[WorkflowOutcome]]{
 	ID:      "extendWorkflowRuns",
 	Method:  http.MethodPost,
 	Path:    "/workflow-runs/extend",

@@ -7,8 +7,9 @@ import (
 	amqp091 "github.com/rabbitmq/amqp091-go"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 const forwarder = `import { service } from "@signalbox/sdk";
@@ -34,9 +35,9 @@ func TestLongWaitLosesNoMessage(t *testing.T) {
 	apply("channel", "in", spec{
 		"transport": "amqp", "connection": "broker", "service": "forward", "amqp": spec{"queue": in.queue, "prefetch": 3, "delivery_limit": 4},
 	})
-	unresolved := client.MessageQuery{Unresolved: true}
+	unresolved := messageapi.MessageQuery{Unresolved: true}
 	testkit.Succeeds(t, func() error {
-		page, err := n.API.Messages(t.Context(), unresolved)
+		page, err := n.API.Call(t.Context(), messageapi.ListMessages, unresolved)
 		if err == nil && len(page.Items) != 3 {
 			err = fmt.Errorf("%d dead letters, want 3", len(page.Items))
 		}
@@ -44,7 +45,7 @@ func TestLongWaitLosesNoMessage(t *testing.T) {
 	})
 	target(r.Port)
 	testkit.Eventually(t, "the dead letters are resent", func() bool {
-		must(n.API.Resend(t.Context(), client.Resend{Query: &unresolved}))(t)
+		must(n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{Query: &unresolved})))(t)
 		return out.depth() >= 3
 	})
 	got := map[string]bool{}

@@ -22,6 +22,12 @@ import (
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 const forwardCode = `import { service } from "@signalbox/sdk";
@@ -57,15 +63,15 @@ func newSite(t *testing.T, partitions int32, admin *client.Client) *site {
 	t.Cleanup(sink.Close)
 	s.apply("outgoing", "sink", connectortest.HTTPSpec(sink.URL, ""))
 	s.apply("outgoing", "broker", text(s.connection(nil, nil)))
-	code := client.NewPackage("orders", map[string][]byte{"main.ts": []byte(forwardCode)})
-	must(admin.Deploy(t.Context(), client.DeployRequest{Packages: []client.Package{code}}))(t)
+	code := api.NewPackage("orders", map[string][]byte{"main.ts": []byte(forwardCode)})
+	must(admin.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{code}})))(t)
 	return s
 }
 
 func (s *site) apply(kind, name, spec string) {
 	s.t.Helper()
-	document := client.Document{Name: "test.yaml", Text: fmt.Sprintf("kind: %s\nname: %s\nspec: %s", kind, name, spec)}
-	must(s.api.Apply(s.t.Context(), client.ApplyRequest{Documents: []client.Document{document}}))(s.t)
+	document := projectapi.Document{Name: "test.yaml", Text: fmt.Sprintf("kind: %s\nname: %s\nspec: %s", kind, name, spec)}
+	must(s.api.Call(s.t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{document}})))(s.t)
 }
 
 // setChannel defines a channel with the default start position.
@@ -122,8 +128,8 @@ func (s *site) awaitGaps(want map[string]string) {
 	s.t.Helper()
 	testkit.Succeeds(s.t, func() error {
 		got := map[string]string{}
-		for _, f := range must(s.api.Status(s.t.Context()))(s.t).Health.Findings {
-			if f.Condition == api.ConditionMessagesLost {
+		for _, f := range must(s.api.Call(s.t.Context(), statusapi.GetStatus, wire.None{}))(s.t).Health.Findings {
+			if f.Condition == healthapi.ConditionMessagesLost {
 				got[f.Name] = f.Detail
 			}
 		}
@@ -163,7 +169,7 @@ func TestNodeResumesWhatTheBrokerForgets(t *testing.T) {
 	s.setChannel(group, spec{"enabled": false})
 	s.awaitExpiry(group)
 	s.send(0, 2)
-	must(s.api.RenameDefinition(t.Context(), must(s.api.Definition(t.Context(), "channel", group))(t), client.RenameDefinition{Name: "renamed"}))(t)
+	must(s.api.RenameDefinition(t.Context(), must(s.api.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: group}))(t), definitionapi.RenameDefinition{Name: "renamed"}))(t)
 	s.setChannel("renamed", nil)
 	s.awaitAll("renamed")
 	s.awaitGaps(nil)
@@ -178,7 +184,7 @@ func TestNodeResumesWhatTheBrokerForgets(t *testing.T) {
 	whileStopped(func() {})
 	s.awaitGaps(gap)
 
-	must(s.api.DeleteDefinition(t.Context(), must(s.api.Definition(t.Context(), "channel", "renamed"))(t), ""))(t)
+	must(s.api.DeleteDefinition(t.Context(), must(s.api.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "channel", Name: "renamed"}))(t), ""))(t)
 	s.awaitExpiry("renamed")
 	s.setChannel("renamed", nil)
 	s.awaitAll("renamed")

@@ -9,10 +9,13 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/sourcetest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 )
 
@@ -82,10 +85,10 @@ func TestNamedNodeWithoutQuorum(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	broker := testservers.Mosquitto(t, nil)
 	site := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"odb": "replicated", "name": "site"}})
-	token := site.JoinToken(client.CreateJoinToken{Uses: 2}).Token
+	token := site.JoinToken(joinapi.CreateJoinToken{Uses: 2}).Token
 	others := []*nodetest.Node{nodetest.Join(t, "second", token), nodetest.Join(t, "third", token)}
 	nodetest.Eventually(t, func() error {
-		g, err := site.API.ODBGroup(t.Context())
+		g, err := site.API.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		if err == nil && g.Spare != 1 {
 			err = fmt.Errorf("the group is %+v", g)
 		}
@@ -123,9 +126,9 @@ spec: {transport: mqtt, connection: broker, mqtt: {topics: ["plant/#"]}, body: t
 	receives(nodetest.Start(t, nodetest.Options{Dir: site.Dir}))
 }
 
-func channelOf(t *testing.T, n *nodetest.Node) client.ChannelStatus {
+func channelOf(t *testing.T, n *nodetest.Node) channelapi.ChannelStatus {
 	t.Helper()
-	all, err := n.API.Consumers(t.Context())
+	all, err := n.API.Call(t.Context(), channelapi.ListConsumers, wire.None{})
 	if err != nil || len(all.Channels) != 1 {
 		t.Fatalf("the consumers are %+v, %v", all, err)
 	}

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"sync"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // retry checks that a message is retried under the same ID until it succeeds, and can be found by its business key.
@@ -46,13 +46,13 @@ func retry(s *scenario) {
 
 // findByKey searches for the business key of the channel's newest message.
 func (s *scenario) findByKey() error {
-	query := client.MessageQuery{Channel: s.name}
-	page, err := s.api().Messages(s.t.Context(), query)
+	query := messageapi.MessageQuery{Channel: s.name}
+	page, err := s.api().Call(s.t.Context(), messageapi.ListMessages, query)
 	if err != nil || len(page.Items) == 0 || len(page.Items[0].Keys) != 1 {
 		return errors.Join(fmt.Errorf("the newest message has no key: %+v", page.Items), err)
 	}
 	query.Key = "text=" + page.Items[0].Keys[0].Value
-	if page, err = s.api().Messages(s.t.Context(), query); err == nil && len(page.Items) == 0 {
+	if page, err = s.api().Call(s.t.Context(), messageapi.ListMessages, query); err == nil && len(page.Items) == 0 {
 		err = fmt.Errorf("no message has the key %s", query.Key)
 	}
 	return err

@@ -9,7 +9,10 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // failures checks that bad messages become unresolved, block nothing, and can be resent and
@@ -42,7 +45,7 @@ func failures(s *scenario) {
 		}
 	}
 	take := func(status int) string {
-		i := slices.IndexFunc(items, func(m client.Message) bool { return m.Status == status })
+		i := slices.IndexFunc(items, func(m messageapi.Message) bool { return m.Status == status })
 		if i < 0 || items[i].Error == "" {
 			s.t.Fatalf("no unresolved message has the status %d and a cause: %+v", status, items)
 		}
@@ -59,7 +62,7 @@ func failures(s *scenario) {
 	}
 	for _, m := range items {
 		s.await("a message is discarded", func() error {
-			result, err := s.api().Discard(s.t.Context(), client.Discard{IDs: []string{m.ID}})
+			result, err := s.api().Call(s.t.Context(), messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{IDs: []string{m.ID}}))
 			if err == nil && (len(result.Items) != 1 || result.Items[0].Outcome != "discarded") {
 				err = fmt.Errorf("the result is %+v", result.Items)
 			}
@@ -78,11 +81,11 @@ func failures(s *scenario) {
 // applied waits until every node has applied the latest revision.
 func (s *scenario) applied() {
 	s.t.Helper()
-	status, err := s.api().Status(s.t.Context())
+	status, err := s.api().Call(s.t.Context(), statusapi.GetStatus, wire.None{})
 	s.must(err)
 	s.await("the change is applied", func() error {
-		nodes, err := s.api().Nodes(s.t.Context())
-		if i := slices.IndexFunc(nodes, func(n client.Node) bool { return n.Revision < status.Revision }); i >= 0 {
+		nodes, err := s.api().List(s.t.Context(), statusapi.ListNodes, wire.None{})
+		if i := slices.IndexFunc(nodes, func(n nodeapi.Node) bool { return n.Revision < status.Revision }); i >= 0 {
 			return fmt.Errorf("%s has revision %d, want %d", nodes[i].Name, nodes[i].Revision, status.Revision)
 		}
 		return err
@@ -95,7 +98,7 @@ func (s *scenario) resend(id string, n int) {
 	tries := 0
 	s.await("a message is resent", func() error { // the channel may be restarting
 		tries++
-		result, err := s.api().Resend(s.t.Context(), client.Resend{IDs: []string{id}, Key: fmt.Sprint(s.name, n, "-", tries)})
+		result, err := s.api().Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{id}, Key: fmt.Sprint(s.name, n, "-", tries)}))
 		if err == nil && (len(result.Items) != 1 || result.Items[0].Outcome != "done") {
 			err = fmt.Errorf("the result is %+v", result.Items)
 		}

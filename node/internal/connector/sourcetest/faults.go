@@ -6,6 +6,9 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 // called waits for a call with one of the messages.
@@ -148,7 +151,7 @@ func kill(s *scenario) {
 	case len(s.running()) == 0:
 		s.restart()
 	case s.ClaimsUntilRemoved:
-		s.await("the killed node is removed", func() error { return s.api().RemoveNode(s.t.Context(), held.Node) })
+		s.await("the killed node is removed", func() error { return s.api().Do(s.t.Context(), nodeapi.RemoveNode, wire.Name{Name: held.Node}) })
 	}
 	s.recovered(messages)
 	if calls := s.callsOf(held.n); !s.UnstableIDs && calls[len(calls)-1].ID != held.ID {

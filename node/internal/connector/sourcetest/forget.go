@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // forget checks that nothing is lost silently if the partner forgets a disabled channel: its
@@ -50,7 +52,9 @@ func (s *scenario) setEnabled(enabled bool) {
 // hasGap reports whether the cluster's health says that the channel may have missed messages.
 func (s *scenario) hasGap() bool {
 	s.t.Helper()
-	status, err := s.api().Status(s.t.Context())
+	status, err := s.api().Call(s.t.Context(), statusapi.GetStatus, wire.None{})
 	s.must(err)
-	return slices.ContainsFunc(status.Health.Findings, func(f api.Finding) bool { return f.Condition == api.ConditionMessagesLost && f.Name == s.name })
+	return slices.ContainsFunc(status.Health.Findings, func(f healthapi.Finding) bool {
+		return f.Condition == healthapi.ConditionMessagesLost && f.Name == s.name
+	})
 }

@@ -5,8 +5,9 @@ import (
 	"net/http"
 	"slices"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // handover checks that failures can be resent and discarded after another node has become the
@@ -18,7 +19,7 @@ func handover(s *scenario) {
 	resent := s.unresolved(1)[0]
 	s.publish(1, 1)
 	items := s.unresolved(2)
-	discarded := items[slices.IndexFunc(items, func(m client.Message) bool { return m.ID != resent.ID })]
+	discarded := items[slices.IndexFunc(items, func(m messageapi.Message) bool { return m.ID != resent.ID })]
 	s.acknowledged() // a failure is logged first; if the change interrupts its move, it is delivered again
 	s.follow(nil)
 
@@ -28,7 +29,7 @@ func handover(s *scenario) {
 	s.warmUp(1)
 	s.resend(resent.ID, 0)
 	s.await("a message is discarded", func() error {
-		result, err := s.api().Discard(s.t.Context(), client.Discard{IDs: []string{discarded.ID}})
+		result, err := s.api().Call(s.t.Context(), messageapi.DiscardMessages, wire.WithBody(messageapi.Discard{IDs: []string{discarded.ID}}))
 		if err == nil && result.Items[0].Outcome != "discarded" {
 			err = fmt.Errorf("the result is %+v", result.Items)
 		}

@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // delayedLogin is part of the error of a connection whose logins are delayed.
@@ -117,7 +119,7 @@ func login(s *scenario) {
 		s.t.Errorf("the nodes made %d connections during the delay", n)
 	}
 	for _, node := range slices.Repeat(s.running(), 2) { // this extends each delay beyond the suite's patience
-		ping, err := node.API.Ping(s.t.Context(), s.name)
+		ping, err := node.API.Call(s.t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: s.name})
 		if err != nil || !strings.Contains(ping.Error, "login failed") || strings.Contains(ping.Error, delayedLogin) {
 			s.t.Errorf("a manual ping returned %+v, %v; want a new attempt that fails", ping, err)
 		}
@@ -135,7 +137,7 @@ func login(s *scenario) {
 func (s *scenario) awaitPingOnAllNodes() {
 	s.t.Helper()
 	s.await("a ping ends the delay on all nodes", func() error {
-		_, err := s.api().Ping(s.t.Context(), s.name)
+		_, err := s.api().Call(s.t.Context(), connectionapi.PingOp, connectionapi.PingInput{Kind: "outgoing", Name: s.name})
 		for _, node := range s.running() {
 			if c := s.connectionOf(node.API); c.State != "up" {
 				return fmt.Errorf("the connection of %s is %+v", node.Name, c)
@@ -148,7 +150,7 @@ func (s *scenario) awaitPingOnAllNodes() {
 // awaitDelayedCheck waits until every node has made another health check while logins are delayed.
 func (s *scenario) awaitDelayedCheck() {
 	s.t.Helper()
-	var before []client.Connection
+	var before []connectionapi.Connection
 	for _, node := range s.running() {
 		before = append(before, s.connectionOf(node.API))
 	}
@@ -162,16 +164,16 @@ func (s *scenario) awaitDelayedCheck() {
 	})
 }
 
-func (s *scenario) connection() client.Connection { return s.connectionOf(s.api()) }
+func (s *scenario) connection() connectionapi.Connection { return s.connectionOf(s.api()) }
 
-func (s *scenario) connectionOf(node *client.Client) client.Connection {
+func (s *scenario) connectionOf(node *client.Client) connectionapi.Connection {
 	s.t.Helper()
-	all, err := node.Connections(s.t.Context())
+	all, err := node.List(s.t.Context(), statusapi.ListConnections, statusapi.ListConnectionsInput{})
 	s.must(err)
-	if i := slices.IndexFunc(all, func(c client.Connection) bool { return c.Name == s.name }); i >= 0 {
+	if i := slices.IndexFunc(all, func(c connectionapi.Connection) bool { return c.Name == s.name }); i >= 0 {
 		return all[i]
 	}
-	return client.Connection{}
+	return connectionapi.Connection{}
 }
 
 // disconnect checks that nothing is lost or blamed if the partner accepts a write, such as an

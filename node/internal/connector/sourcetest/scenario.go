@@ -12,7 +12,10 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 const (
@@ -110,7 +113,7 @@ func (s *scenario) apply(ctx context.Context, kind, name string, spec Spec) erro
 	}
 	s.applying.Lock()
 	defer s.applying.Unlock()
-	_, err = s.api().Apply(ctx, client.ApplyRequest{Documents: []client.Document{{Name: name + ".yaml", Text: string(text)}}})
+	_, err = s.api().Call(ctx, projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: name + ".yaml", Text: string(text)}}}))
 	return err
 }
 
@@ -233,7 +236,7 @@ func (s *scenario) problems() []string {
 }
 
 func (s *scenario) reported() (reasons []string, err error) {
-	all, err := s.api().Problems(s.t.Context())
+	all, err := s.api().List(s.t.Context(), statusapi.ListProblems, wire.None{})
 	for _, p := range all {
 		if p.Kind == "channel" && p.Name == s.name {
 			reasons = append(reasons, p.Node+": "+p.Reason)
@@ -255,10 +258,10 @@ func (s *scenario) awaitProblem(want bool) {
 }
 
 // unresolved waits until the channel has exactly so many unresolved messages.
-func (s *scenario) unresolved(want int) (items []client.Message) {
+func (s *scenario) unresolved(want int) (items []messageapi.Message) {
 	s.t.Helper()
 	s.await(fmt.Sprintf("%d messages are unresolved", want), func() error {
-		page, err := s.api().Messages(s.t.Context(), client.MessageQuery{Channel: s.name, Unresolved: true})
+		page, err := s.api().Call(s.t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Channel: s.name, Unresolved: true})
 		if items = page.Items; err == nil && len(items) != want {
 			err = fmt.Errorf("%d are: %+v", len(items), items)
 		}

@@ -13,12 +13,12 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers/tdswire"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/connectortest"
+	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/odb"
 )
 
-func testConnection(t *testing.T, driver string, port any, extra string) api.ConnectionTest {
+func testConnection(t *testing.T, driver string, port any, extra string) connectionapi.ConnectionTest {
 	t.Helper()
 	decoded, err := odb.Decode("outgoing", json.RawMessage(fmt.Sprintf(
 		`{"type":"sql","driver":%q,"host":"127.0.0.1","port":%v,"database":"d","username":"u","allow":["127.0.0.1"],"connect_timeout":"1m"%s}`, driver, port, extra)))

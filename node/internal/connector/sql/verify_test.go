@@ -6,11 +6,11 @@ import (
 
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/build/testservers/tdswire"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/connectortest"
+	"signalbox.internal/node/wire/connectionapi"
 )
 
-func failedChecks(v api.Verification) string {
+func failedChecks(v connectionapi.Verification) string {
 	var names []string
 	for _, c := range v.Checks {
 		if !c.OK {
@@ -20,7 +20,7 @@ func failedChecks(v api.Verification) string {
 	return strings.Join(names, " ")
 }
 
-func verifyServer(t *testing.T, driver string, s *testservers.Server, extra string) api.Verification {
+func verifyServer(t *testing.T, driver string, s *testservers.Server, extra string) connectionapi.Verification {
 	b := newBox(t)
 	b.Vault["PW"] = s.Password
 	b.Put(connectortest.Specs{"db": serverSpec(driver, s, extra)})

@@ -1,16 +1,16 @@
 package generatoradmin
 
 import (
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/importer/openapi"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/generatorapi"
 )
 
-func generateClient(c *endpoint.Call, in wire.Body[api.GenerateClientRequest]) (api.GeneratedClient, error) {
+func generateClient(c *endpoint.Call, in wire.Body[generatorapi.GenerateClientRequest]) (generatorapi.GeneratedClient, error) {
 	done, err := c.Env.CheckSlot(c.Context())
 	if err != nil {
-		return api.GeneratedClient{}, err
+		return generatorapi.GeneratedClient{}, err
 	}
 	defer done()
 	if in.Body.WSDL {

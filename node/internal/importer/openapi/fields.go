@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strconv"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/generatorapi"
 )
 
 // Limits of the fields of a request.
@@ -37,7 +37,7 @@ type shape struct {
 
 // requestFields lists the scalar values of a request, the required ones first. If there are too
 // many, it omits the most deeply nested optional ones and reports that.
-func (g *generator) requestFields(op *operation) (fields []api.ClientField, more bool, err error) {
+func (g *generator) requestFields(op *operation) (fields []generatorapi.ClientField, more bool, err error) {
 	for _, required := range []bool{true, false} {
 		for i, queue := 0, slices.Clone(op.inputs); i < len(queue) && !more; i++ {
 			if required && !queue[i].required {
@@ -59,7 +59,7 @@ func (g *generator) requestFields(op *operation) (fields []api.ClientField, more
 
 // expand returns either the field that an input is, or the inputs that it contains. Maps, files
 // and structured parameters have neither.
-func (g *generator) expand(in input) (*api.ClientField, []input) {
+func (g *generator) expand(in input) (*generatorapi.ClientField, []input) {
 	s := &shape{properties: map[string]node{}, required: map[string]bool{}}
 	g.merge(s, in.schema, true)
 	otherDirection := "readOnly"
@@ -133,8 +133,8 @@ func (s *shape) typeName(g *generator) string {
 	return "string"
 }
 
-func (s *shape) field(in input, typ string) *api.ClientField {
-	f := &api.ClientField{Path: in.path, Required: in.required}
+func (s *shape) field(in input, typ string) *generatorapi.ClientField {
+	f := &generatorapi.ClientField{Path: in.path, Required: in.required}
 	f.Type = map[string]string{"integer": "integer", "number": "decimal", "boolean": "boolean"}[typ]
 	if f.Type == "" {
 		f.Type = cmp.Or(map[string]string{"date": "date", "date-time": "dateTime"}[s.keyword("format").text()], "text")

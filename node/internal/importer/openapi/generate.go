@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/generatorapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -56,26 +56,26 @@ type generator struct {
 
 // Generate returns a client that calls the outgoing connection that the request names. All errors are of
 // the kind [odb.Invalid].
-func Generate(in api.GenerateClientRequest) (api.GeneratedClient, error) {
+func Generate(in generatorapi.GenerateClientRequest) (generatorapi.GeneratedClient, error) {
 	out, err := generate(odb.CleanName(in.Name), in.Document, in.Operation)
 	if err != nil {
-		return api.GeneratedClient{}, odb.Errorf(odb.Invalid, "import OpenAPI document", "", "%w", err)
+		return generatorapi.GeneratedClient{}, odb.Errorf(odb.Invalid, "import OpenAPI document", "", "%w", err)
 	}
 	return out, nil
 }
 
-func generate(name, document, selected string) (api.GeneratedClient, error) {
+func generate(name, document, selected string) (generatorapi.GeneratedClient, error) {
 	if err := odb.CheckName(name); err != nil {
-		return api.GeneratedClient{}, fmt.Errorf("invalid connection name: %w", err)
+		return generatorapi.GeneratedClient{}, fmt.Errorf("invalid connection name: %w", err)
 	}
 	root, err := parse(document)
 	if err != nil {
-		return api.GeneratedClient{}, err
+		return generatorapi.GeneratedClient{}, err
 	}
 	g := &generator{root: root, warnings: []string{}, names: reservedNames(), types: map[string]*namedType{}}
 	g.url = g.serverURL(root)
 	module := ModuleName(name)
-	out := api.GeneratedClient{Title: plain(root.get("info").get("title").text()), URL: g.url, Authentication: g.authentication(), Path: "src/" + module + "-client.ts"}
+	out := generatorapi.GeneratedClient{Title: plain(root.get("info").get("title").text()), URL: g.url, Authentication: g.authentication(), Path: "src/" + module + "-client.ts"}
 	operations := g.operations()
 	var source strings.Builder
 	source.WriteString(Header + "import { form, ServiceError } from \"@signalbox/sdk\";\nimport type { Blob, Ctx, HttpRequest, HttpResponse, MultipartValue, Scalar } from \"@signalbox/sdk\";\n")
@@ -84,7 +84,7 @@ func generate(name, document, selected string) (api.GeneratedClient, error) {
 			return out, errTooLarge
 		}
 		source.WriteString("\n" + op.source())
-		out.Operations = append(out.Operations, api.ClientOperation{Function: op.function, Method: op.method, Path: op.path, Summary: op.summary, MediaType: op.mediaType})
+		out.Operations = append(out.Operations, generatorapi.ClientOperation{Function: op.function, Method: op.method, Path: op.path, Summary: op.summary, MediaType: op.mediaType})
 	}
 	source.WriteString(g.declarations())
 	fmt.Fprintf(&source, "\nconst connection = %s;\nconst errorCode = %s;\n\n%s", literal(name), literal(strings.ReplaceAll(module, "-", "_")+".api_failed"), Runtime(runtimeSource))

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/importer/openapi"
+	"signalbox.internal/node/wire/generatorapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,8 +20,8 @@ paths: {/a: {get: {responses: {200: {content: {application/json: {schema: {$ref:
 components: {schemas: {` + schemas + `}}`
 }
 
-func generate(document, operation string) (api.GeneratedClient, error) {
-	return openapi.Generate(api.GenerateClientRequest{Name: "shop", Document: document, Operation: operation})
+func generate(document, operation string) (generatorapi.GeneratedClient, error) {
+	return openapi.Generate(generatorapi.GenerateClientRequest{Name: "shop", Document: document, Operation: operation})
 }
 
 func ref(name string) string { return `{$ref: "#/components/schemas/` + name + `"}` }

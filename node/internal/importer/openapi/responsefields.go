@@ -3,12 +3,12 @@ package openapi
 import (
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/generatorapi"
 )
 
 // ResponseFields lists up to 300 scalar values of an operation's first successful JSON response, the outer ones first.
 // Their paths are relative to the body. It returns none if the document is invalid, or does not describe any.
-func ResponseFields(document, function string) (fields []api.ClientField) {
+func ResponseFields(document, function string) (fields []generatorapi.ClientField) {
 	root, err := parse(document)
 	if err != nil {
 		return nil

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/importer/soapclient"
+	"signalbox.internal/node/wire/generatorapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,7 +26,7 @@ func sequence(name, elements string) string {
 	return `<complexType name="` + name + `"><sequence>` + elements + `</sequence></complexType>`
 }
 
-func generate(text string, mtom bool) (api.GeneratedClient, error) {
+func generate(text string, mtom bool) (generatorapi.GeneratedClient, error) {
 	spec, _ := json.Marshal(map[string]any{"url": "http://127.0.0.1:1/", "soap": map[string]any{"wsdl": text, "mtom": mtom}})
 	return soapclient.Generate(odb.Definition{Kind: "outgoing", Name: "erp", Spec: spec})
 }
@@ -58,7 +58,7 @@ func TestRequestFields(t *testing.T) {
 	types := sequence("T", `<element name="on" type="date"/><element name="note" type="string" minOccurs="0"/><element name="line" type="t:L" minOccurs="0" maxOccurs="9"/>`) +
 		sequence("L", `<element name="n" type="long"/><element name="part" type="t:L" minOccurs="0"/><element name="price" type="t:M" minOccurs="0"/>`) +
 		`<complexType name="M"><simpleContent><extension base="decimal"><attribute name="in" type="string"/></extension></simpleContent></complexType>`
-	got, err := soapclient.Describe(api.DescribeWSDLRequest{WSDL: document("Op", types), Operation: "Op"})
+	got, err := soapclient.Describe(generatorapi.DescribeWSDLRequest{WSDL: document("Op", types), Operation: "Op"})
 	const want = "[{[on] date true [] []} {[note] text false [] []} {[line 0 n] integer true [2] []} {[line 0 price #text] decimal true [2 3] []} {[line 0 price @in] text false [2 3] []}]"
 	if err != nil || fmt.Sprint(got.Fields) != want || got.MoreFields {
 		t.Errorf("got %v, %v, %v\nwant %s", got.Fields, got.MoreFields, err, want)
@@ -70,7 +70,7 @@ func TestEncodedArrays(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	got, err := soapclient.Describe(api.DescribeWSDLRequest{WSDL: string(text), Operation: "Repeat"})
+	got, err := soapclient.Describe(generatorapi.DescribeWSDLRequest{WSDL: string(text), Operation: "Repeat"})
 	if fields := fmt.Sprint(got.Fields); err != nil || !strings.Contains(fields, "{[lines 0 sku] text") || !strings.Contains(fields, "{[lines 0 sizes 0] integer") {
 		t.Errorf("got the fields %s, %v", fields, err)
 	}
@@ -94,11 +94,11 @@ func tree(occurs string) string {
 }
 
 func TestLimits(t *testing.T) {
-	got, err := soapclient.Describe(api.DescribeWSDLRequest{WSDL: tree(` minOccurs="0"`), Operation: "Op"})
+	got, err := soapclient.Describe(generatorapi.DescribeWSDLRequest{WSDL: tree(` minOccurs="0"`), Operation: "Op"})
 	if err != nil || !got.MoreFields || len(got.Fields) != 112 {
 		t.Errorf("optional tree: got %d fields, %v, %v; want 112 and more", len(got.Fields), got.MoreFields, err)
 	}
-	if _, err := soapclient.Describe(api.DescribeWSDLRequest{WSDL: tree(""), Operation: "Op"}); err == nil || !strings.Contains(err.Error(), "more than 300") {
+	if _, err := soapclient.Describe(generatorapi.DescribeWSDLRequest{WSDL: tree(""), Operation: "Op"}); err == nil || !strings.Contains(err.Error(), "more than 300") {
 		t.Errorf("required tree: got %v, want the limit of fields", err)
 	}
 	if client, err := generate(tree(""), false); err != nil || len(client.Source) > 20_000 {
@@ -130,7 +130,7 @@ func TestUpload(t *testing.T) {
 		"too large":           {map[string]string{"s.wsdl": strings.Repeat(" ", soapclient.MaxUpload+1)}, "at most 8 MiB"},
 		"compacted":           {map[string]string{"a.xsd": schema, "s.wsdl": main + "<!--" + strings.Repeat("x", 3<<20) + "-->"}, "were removed"},
 	} {
-		in := api.DescribeWSDLRequest{Files: map[string][]byte{}}
+		in := generatorapi.DescribeWSDLRequest{Files: map[string][]byte{}}
 		for file, text := range c.files {
 			in.Files[file] = []byte(text)
 		}

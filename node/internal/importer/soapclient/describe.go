@@ -8,8 +8,8 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/payload/wsdl"
+	"signalbox.internal/node/wire/generatorapi"
 	"signalbox.internal/odb"
 )
 
@@ -17,15 +17,15 @@ import (
 const MaxUpload = 8 << 20
 
 // Describe reads a WSDL as a connection would. All errors are of the kind [odb.Invalid].
-func Describe(in api.DescribeWSDLRequest) (api.WSDLDescription, error) {
+func Describe(in generatorapi.DescribeWSDLRequest) (generatorapi.WSDLDescription, error) {
 	out, err := describe(in)
 	if err != nil {
-		return api.WSDLDescription{}, odb.Errorf(odb.Invalid, "read WSDL", "", "%w", err)
+		return generatorapi.WSDLDescription{}, odb.Errorf(odb.Invalid, "read WSDL", "", "%w", err)
 	}
 	return out, nil
 }
 
-func describe(in api.DescribeWSDLRequest) (out api.WSDLDescription, err error) {
+func describe(in generatorapi.DescribeWSDLRequest) (out generatorapi.WSDLDescription, err error) {
 	if (in.WSDL == "") == (len(in.Files) == 0) {
 		return out, errors.New("exactly one of wsdl and files is required")
 	}
@@ -74,7 +74,7 @@ func gather(files map[string][]byte) (src wsdl.Source, compacted bool, err error
 
 // Operations lists the operations of a port. Many of them can share one large type, so the
 // properties are replaced by an ellipsis after 4 MiB.
-func Operations(s *wsdl.Service) (all []api.WSDLOperation) {
+func Operations(s *wsdl.Service) (all []generatorapi.WSDLOperation) {
 	budget := 4 << 20
 	properties := func(m *wsdl.Message) []string {
 		switch {
@@ -90,7 +90,7 @@ func Operations(s *wsdl.Service) (all []api.WSDLOperation) {
 		return names
 	}
 	for _, op := range s.Operations {
-		all = append(all, api.WSDLOperation{Name: op.Name, Action: op.Action, Input: properties(op.Input), Output: properties(op.Output), Unsupported: op.Unsupported})
+		all = append(all, generatorapi.WSDLOperation{Name: op.Name, Action: op.Action, Input: properties(op.Input), Output: properties(op.Output), Unsupported: op.Unsupported})
 	}
 	return all
 }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/payload/wsdl"
+	"signalbox.internal/node/wire/generatorapi"
 )
 
 // Limits of the fields of a request.
@@ -19,7 +19,7 @@ const (
 
 // requestFields lists the scalar values of a request in schema order. If there are too many, it
 // omits the most deeply nested optional ones and reports that.
-func requestFields(s *wsdl.Service, operation string) (fields []api.WSDLField, more bool, err error) {
+func requestFields(s *wsdl.Service, operation string) (fields []generatorapi.WSDLField, more bool, err error) {
 	op := s.Operation(operation)
 	switch {
 	case op == nil:
@@ -39,7 +39,7 @@ func requestFields(s *wsdl.Service, operation string) (fields []api.WSDLField, m
 // walk collects the fields that lie within a number of optional levels.
 type walk struct {
 	levels    int
-	fields    []api.WSDLField
+	fields    []generatorapi.WSDLField
 	omitted   bool
 	steps     int
 	enclosing []*wsdl.Type // a recursive type ends where it repeats
@@ -107,7 +107,7 @@ func (w *walk) scalar(s *wsdl.Simple, at position) {
 		w.omitted = true
 		return
 	}
-	f := api.WSDLField{Path: at.path, Type: "text", Required: at.required, Optional: at.optional}
+	f := generatorapi.WSDLField{Path: at.path, Type: "text", Required: at.required, Optional: at.optional}
 	if !s.List {
 		kinds := map[wsdl.Kind]string{wsdl.Integer: "integer", wsdl.Decimal: "decimal", wsdl.Float: "decimal", wsdl.Boolean: "boolean"}
 		f.Type = cmp.Or(kinds[s.Kind], map[string]string{"date": "date", "dateTime": "dateTime", "dateTimeStamp": "dateTime"}[s.Name], f.Type)

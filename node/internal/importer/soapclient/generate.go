@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/importer/openapi"
 	"signalbox.internal/node/internal/payload/soap"
 	"signalbox.internal/node/internal/payload/wsdl"
+	"signalbox.internal/node/wire/generatorapi"
 	"signalbox.internal/odb"
 )
 
@@ -31,15 +31,15 @@ type operation struct {
 }
 
 // Generate returns a client for the WSDL of a connection. All errors are of the kind [odb.Invalid].
-func Generate(connection odb.Definition) (api.GeneratedClient, error) {
+func Generate(connection odb.Definition) (generatorapi.GeneratedClient, error) {
 	out, err := generate(connection)
 	if err != nil {
-		return api.GeneratedClient{}, odb.Errorf(odb.Invalid, "generate a client for outgoing", connection.Name, "%w", err)
+		return generatorapi.GeneratedClient{}, odb.Errorf(odb.Invalid, "generate a client for outgoing", connection.Name, "%w", err)
 	}
 	return out, nil
 }
 
-func generate(connection odb.Definition) (out api.GeneratedClient, err error) {
+func generate(connection odb.Definition) (out generatorapi.GeneratedClient, err error) {
 	s, mtom, err := load(connection)
 	if err != nil {
 		return out, err
@@ -58,13 +58,13 @@ func generate(connection odb.Definition) (out api.GeneratedClient, err error) {
 	}
 	m := openapi.NewModule(c.defs, "faultOf", "FaultDetail", "SoapCall", "SoapConnection", "NonNullable", "Parameters", "ReturnType", "SoapFault", "SoapOptions", "SoapResponse", "SoapResult")
 	module := openapi.ModuleName(connection.Name)
-	out = api.GeneratedClient{Title: openapi.Plain(s.Port), Authentication: []string{}, Path: "src/" + module + "-client.ts", Warnings: []string{}}
+	out = generatorapi.GeneratedClient{Title: openapi.Plain(s.Port), Authentication: []string{}, Path: "src/" + module + "-client.ts", Warnings: []string{}}
 	var source strings.Builder
 	source.WriteString(header + "import { ServiceError } from \"@signalbox/sdk\";\nimport type { Blob, Ctx } from \"@signalbox/sdk\";\n")
 	for _, op := range operations {
 		function := m.Function(op.Name)
 		source.WriteString(op.source(m, function))
-		out.Operations = append(out.Operations, api.ClientOperation{Function: function, Method: "SOAP", Path: openapi.Plain(op.Name)})
+		out.Operations = append(out.Operations, generatorapi.ClientOperation{Function: function, Method: "SOAP", Path: openapi.Plain(op.Name)})
 	}
 	source.WriteString("\n/** The elements that the WSDL declares for the detail of a fault. */\nexport type FaultDetail = " + m.Type(detail) + ";\n")
 	declarations, complete := m.Declarations()

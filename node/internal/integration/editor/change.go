@@ -7,11 +7,11 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/legacy"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -19,7 +19,7 @@ import (
 type Change struct {
 	Files     map[string][]byte // the whole package
 	Service   string
-	Documents []api.Document
+	Documents []projectapi.Document
 	Edited    []string // manually edited files that it replaces
 	Warnings  []string
 	Queues    []QueueChange
@@ -61,7 +61,7 @@ func (s Stored) Change(in integrationapi.SaveRequest, warnings []model.Problem) 
 	}
 	s.addQueues(&c, in.Model.Targets, generated.Queues)
 	for _, def := range slices.Concat([]integrationapi.NewDefinition{c.trigger}, c.queues, c.created) {
-		c.Documents = append(c.Documents, api.Document{Name: def.Name, Text: string(toJSON(def))})
+		c.Documents = append(c.Documents, projectapi.Document{Name: def.Name, Text: string(toJSON(def))})
 	}
 	return c, nil
 }

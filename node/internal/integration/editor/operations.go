@@ -8,10 +8,10 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/importer/openapi"
 	"signalbox.internal/node/internal/importer/soapclient"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/wire/generatorapi"
 	"signalbox.internal/node/wire/integrationapi"
 )
 
@@ -25,7 +25,7 @@ func (d *describer) operationFields(t *model.Target) (fields []model.Field, err 
 	if d.in.Document == "" {
 		return slices.Clone(t.Fields), nil
 	}
-	request := api.GenerateClientRequest{Name: "api", Document: d.in.Document, Operation: t.HTTP.Operation}
+	request := generatorapi.GenerateClientRequest{Name: "api", Document: d.in.Document, Operation: t.HTTP.Operation}
 	client, failure := openapi.Generate(request)
 	if failure != nil { // a new version of the document may lack the operation
 		request.Operation = ""
@@ -34,13 +34,13 @@ func (d *describer) operationFields(t *model.Target) (fields []model.Field, err 
 		}
 	}
 	d.out.URL, d.out.Authentication, d.out.Warnings = client.URL, client.Authentication, client.Warnings
-	usable := slices.DeleteFunc(client.Operations, func(op api.ClientOperation) bool {
+	usable := slices.DeleteFunc(client.Operations, func(op generatorapi.ClientOperation) bool {
 		return !slices.Contains([]string{"POST", "PUT", "PATCH", "DELETE"}, op.Method) || !jsonOrNoBody.MatchString(op.MediaType)
 	})
 	for _, op := range usable {
 		d.out.Operations = append(d.out.Operations, integrationapi.Operation{ID: op.Function, Method: op.Method, Path: op.Path, Summary: op.Summary})
 	}
-	i := slices.IndexFunc(usable, func(op api.ClientOperation) bool { return op.Function == t.HTTP.Operation })
+	i := slices.IndexFunc(usable, func(op generatorapi.ClientOperation) bool { return op.Function == t.HTTP.Operation })
 	switch {
 	case len(usable) == 0:
 		return nil, errors.New("the document has no POST, PUT, PATCH or DELETE operation with a JSON body or without a body; enter the request manually")
@@ -60,7 +60,7 @@ func (d *describer) operationFields(t *model.Target) (fields []model.Field, err 
 }
 
 // requestFields omits optional parameters, and the Idempotency-Key, which the integration sets.
-func requestFields(described []api.ClientField) (fields []model.Field) {
+func requestFields(described []generatorapi.ClientField) (fields []model.Field) {
 	for _, f := range described {
 		path := pathOf(f.Path)
 		inBody := path[0].Name == "body"
@@ -97,7 +97,7 @@ func (d *describer) soapFields(t *model.Target) (fields []model.Field, err error
 	if spec.SOAP.WSDL == "" {
 		return nil, fmt.Errorf("the connection %s has no WSDL; add one, or enter an example of the request", t.Connection)
 	}
-	request := api.DescribeWSDLRequest{WSDL: spec.SOAP.WSDL, Imports: spec.SOAP.Imports, Port: spec.SOAP.Port, Version: spec.SOAP.Version}
+	request := generatorapi.DescribeWSDLRequest{WSDL: spec.SOAP.WSDL, Imports: spec.SOAP.Imports, Port: spec.SOAP.Port, Version: spec.SOAP.Version}
 	described, err := soapclient.Describe(request)
 	for _, op := range described.Operations {
 		if op.Unsupported == "" {

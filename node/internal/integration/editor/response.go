@@ -4,12 +4,12 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/importer/openapi"
 	"signalbox.internal/node/internal/importer/soapclient"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
+	"signalbox.internal/node/wire/generatorapi"
 )
 
 // proposeResponseExample derives the example of a response that is used from the OpenAPI document or the WSDL.
@@ -32,7 +32,7 @@ func (d *describer) proposeResponseExample(t *model.Target) {
 		if err != nil {
 			return
 		}
-		request := api.DescribeWSDLRequest{WSDL: spec.SOAP.WSDL, Imports: spec.SOAP.Imports, Port: spec.SOAP.Port, Version: spec.SOAP.Version, Operation: t.SOAP.Operation}
+		request := generatorapi.DescribeWSDLRequest{WSDL: spec.SOAP.WSDL, Imports: spec.SOAP.Imports, Port: spec.SOAP.Port, Version: spec.SOAP.Version, Operation: t.SOAP.Operation}
 		for _, f := range soapclient.ResponseFields(request) {
 			add(f.Path, f.Type)
 		}

@@ -12,6 +12,8 @@ import (
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/scheduler/outlook"
@@ -134,7 +136,7 @@ func (h Handlers) pollNow(ctx context.Context, in *inventory.Integration) error 
 		if snap.ChannelControls()[d.ID].Paused {
 			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s is paused; resume it to poll its source", in.Name)
 		}
-		busy := func(s api.ChannelSummary) bool { return s.Channel == d.Name && s.InFlight+s.Waiting > 0 }
+		busy := func(s channelapi.ChannelSummary) bool { return s.Channel == d.Name && s.InFlight+s.Waiting > 0 }
 		if slices.ContainsFunc(h.Consumers(ctx).Channels, busy) {
 			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s is already running; try again when it has finished", in.Name)
 		}
@@ -143,14 +145,14 @@ func (h Handlers) pollNow(ctx context.Context, in *inventory.Integration) error 
 }
 
 // applyRetainingPause applies changes, and pauses the channel or job that they create instead of a paused one.
-func (h Handlers) applyRetainingPause(c *endpoint.Call, reason string, changes []odb.Change, old odb.Definition) (api.Applied, error) {
+func (h Handlers) applyRetainingPause(c *endpoint.Call, reason string, changes []odb.Change, old odb.Definition) (revisionapi.Applied, error) {
 	i := slices.IndexFunc(changes, createsTrigger)
 	if i < 0 || old.ID == "" {
 		return h.Changes.Apply(c, reason, changes)
 	}
 	states, err := h.Env.Store.JobStates(c.Context())
 	if err != nil {
-		return api.Applied{}, err
+		return revisionapi.Applied{}, err
 	}
 	state, paused := outlook.StatesOf(states).Pause(old.ID, h.Env.Now())
 	if paused && state.Job == old.ID || h.Env.Running().ChannelControls()[old.ID].Paused {
@@ -162,7 +164,7 @@ func (h Handlers) applyRetainingPause(c *endpoint.Call, reason string, changes [
 			in.Channels = []odb.Named[*odb.ChannelSpec]{{Definition: created}}
 		}
 		if err := h.pauseTriggers(c, in, true); err != nil {
-			return api.Applied{}, err
+			return revisionapi.Applied{}, err
 		}
 	}
 	return h.Changes.Apply(c, reason, changes)

@@ -4,7 +4,6 @@ package integrationadmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/editor"
@@ -15,7 +14,10 @@ import (
 	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/internal/runtime/memory"
 	"signalbox.internal/node/internal/storage/pause"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // Ledger has the runs and rejected records of integrations; see [ledger.Ledger].
@@ -31,7 +33,7 @@ type Ledger interface {
 
 // Messages is the message log of all nodes.
 type Messages interface {
-	Content(ctx context.Context, id string, permission content.Permission) (api.MessageContent, error)
+	Content(ctx context.Context, id string, permission content.Permission) (messageapi.MessageContent, error)
 }
 
 // Handlers has what the operations need.
@@ -48,9 +50,9 @@ type Handlers struct {
 	Trials     editor.Trials
 	Controls   pause.Store // stores the pauses of channels
 
-	Consumers   func(ctx context.Context) api.Consumers              // the state of the channels that consume messages
-	Connections func(ctx context.Context, all bool) []api.Connection // the health of outgoing connections
-	Reconcile   func()                                               // makes the node read the ODB now
+	Consumers   func(ctx context.Context) channelapi.Consumers                 // the state of the channels that consume messages
+	Connections func(ctx context.Context, all bool) []connectionapi.Connection // the health of outgoing connections
+	Reconcile   func()                                                         // makes the node read the ODB now
 }
 
 // Routes returns the operations with their handlers.

@@ -8,7 +8,10 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb"
 )
 
@@ -71,7 +74,7 @@ func (h Handlers) summarizeIntegrations(c *endpoint.Call, snap *odb.Snapshot, al
 	}
 	activities, err := h.Ledger.Activities(c.Context())
 	unresolved := h.Ledger.Unresolved(c.Context())
-	connections := sync.OnceValue(func() []api.Connection { return h.Connections(c.Context(), true) })
+	connections := sync.OnceValue(func() []connectionapi.Connection { return h.Connections(c.Context(), true) })
 	for _, in := range all {
 		s, activity := in.Summary(status), activities[in.Name]
 		s.Total, s.Unresolved = activity.Total, activity.Unresolved
@@ -96,7 +99,7 @@ func isRunning(r integrationapi.Run) bool { return r.State == integrationapi.Run
 
 func (h Handlers) triggerStatus(c *endpoint.Call, all []*inventory.Integration) (inventory.Status, error) {
 	status := inventory.Status{
-		Controls: h.Env.Running().ChannelControls(), Consumers: map[string]api.ChannelStatus{}, Jobs: map[string]api.Job{}, Problems: h.Changes.Problems(),
+		Controls: h.Env.Running().ChannelControls(), Consumers: map[string]channelapi.ChannelStatus{}, Jobs: map[string]jobapi.Job{}, Problems: h.Changes.Problems(),
 	}
 	for _, channel := range h.Consumers(c.Context()).Channels {
 		status.Consumers[channel.Channel] = channel.ChannelStatus

@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -62,14 +63,14 @@ func (h Handlers) pauseQueues(c *endpoint.Call, in *inventory.Integration, pause
 }
 
 // backlogs reads the depths of all queues, unless none of the integrations has one.
-func (h Handlers) backlogs(ctx context.Context, all ...*inventory.Integration) ([]api.Subscription, error) {
+func (h Handlers) backlogs(ctx context.Context, all ...*inventory.Integration) ([]topicapi.Subscription, error) {
 	if !slices.ContainsFunc(all, func(in *inventory.Integration) bool { return len(in.Queues) > 0 }) {
 		return nil, nil
 	}
 	return h.Changes.Backlog.Topics.Subscriptions(ctx)
 }
 
-func backlogOf(all []api.Subscription, channelID string) (waiting, failed int64) {
+func backlogOf(all []topicapi.Subscription, channelID string) (waiting, failed int64) {
 	for _, s := range all {
 		if s.ID == channelID {
 			return s.Depth + s.Delayed, s.DeadLetters

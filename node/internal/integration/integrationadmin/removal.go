@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,8 +27,8 @@ type Removals interface {
 
 // Failures resolves failed messages.
 type Failures interface {
-	Resend(ctx context.Context, in api.Resend, account string, permission content.Permission) (api.ResentMessages, error)
-	Discard(ctx context.Context, in api.Discard, account string, permission content.Permission) (api.DiscardedMessages, error)
+	Resend(ctx context.Context, in messageapi.Resend, account string, permission content.Permission) (messageapi.ResentMessages, error)
+	Discard(ctx context.Context, in messageapi.Discard, account string, permission content.Permission) (messageapi.DiscardedMessages, error)
 }
 
 func (h Handlers) confirmRemoval(c *endpoint.Call, in wire.NameAndBody[integrationapi.RemovalDecision]) (out integrationapi.ConfirmedRemoval, err error) {
@@ -45,11 +46,11 @@ func (h Handlers) confirmRemoval(c *endpoint.Call, in wire.NameAndBody[integrati
 	}
 	ctx, cancel := context.WithTimeout(c.Context(), confirmWait)
 	defer cancel()
-	resent, err := h.Failures.Resend(ctx, api.Resend{IDs: []string{asked.CID}, Key: odb.NewID(), SkipResolved: true}, c.Caller.Account, content.Permission{})
+	resent, err := h.Failures.Resend(ctx, messageapi.Resend{IDs: []string{asked.CID}, Key: odb.NewID(), SkipResolved: true}, c.Caller.Account, content.Permission{})
 	if err != nil {
 		return out, err
 	}
-	result := api.Resent{Outcome: "skipped", Error: "it was discarded"}
+	result := messageapi.Resent{Outcome: "skipped", Error: "it was discarded"}
 	if len(resent.Items) > 0 {
 		result = resent.Items[0]
 	}
@@ -89,7 +90,7 @@ func (h Handlers) declineRemoval(c *endpoint.Call, in wire.NameAndBody[integrati
 		return wire.None{}, nil
 	}
 	// A message that cannot be discarded now is listed as failed, and its resend asks again.
-	_, err = h.Failures.Discard(c.Context(), api.Discard{IDs: []string{asked.CID}}, c.Caller.Account, content.Permission{})
+	_, err = h.Failures.Discard(c.Context(), messageapi.Discard{IDs: []string{asked.CID}}, c.Caller.Account, content.Permission{})
 	return wire.None{}, err
 }
 

@@ -19,6 +19,8 @@ import (
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -91,7 +93,7 @@ func (s *integrationSave) prepare() error {
 	}
 	s.out = integrationapi.Saved{
 		Base: s.in.Base, Service: s.change.Service, Edited: s.change.Edited, Inactive: []string{},
-		Files:       append([]api.FileChange{}, new(promote.Differ).Files(stored.Files, s.change.Files)...),
+		Files:       append([]projectapi.FileChange{}, new(promote.Differ).Files(stored.Files, s.change.Files)...),
 		Integration: compare.Packages(stored.OpenedFiles(), s.change.Files),
 	}
 	s.noteMemory(snap)
@@ -109,7 +111,7 @@ func (s *integrationSave) plan(snap *odb.Snapshot) ([]odb.PlannedChange, error) 
 	if len(deleted) > 0 { // they can refer to services that the new code lacks
 		remaining = promote.After(snap, deleted)
 	}
-	p, err := s.h.Changes.PlanWithCode(s.c, remaining, api.PlanRequest{Documents: s.change.Documents}, s.code)
+	p, err := s.h.Changes.PlanWithCode(s.c, remaining, projectapi.PlanRequest{Documents: s.change.Documents}, s.code)
 	if err != nil {
 		return nil, err
 	}
@@ -164,7 +166,7 @@ func (s *integrationSave) deploy() error {
 	if _, err := h.Changes.Code.Deployer.Deploy(c.Context(), request); err != nil {
 		return deployplan.Problem(c, err)
 	}
-	h.Changes.Events.Publish(api.Event{Type: events.Deploy, Revision: s.out.Revision, Actor: c.Caller.Account, Text: s.stored.Name})
+	h.Changes.Events.Publish(statusapi.Event{Type: events.Deploy, Revision: s.out.Revision, Actor: c.Caller.Account, Text: s.stored.Name})
 	return nil
 }
 

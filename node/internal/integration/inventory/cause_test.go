@@ -3,19 +3,19 @@ package inventory
 import (
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
 
 func TestSummaryHasTheCauseOfItsPause(t *testing.T) {
-	paused := func(code string) api.ChannelStatus {
-		return api.ChannelStatus{State: api.ChannelPaused, Cause: base.NewCause(code)}
+	paused := func(code string) channelapi.ChannelStatus {
+		return channelapi.ChannelStatus{State: channelapi.ChannelPaused, Cause: base.NewCause(code)}
 	}
 	for want, c := range map[string]struct {
 		control odb.ChannelControl
-		live    api.ChannelStatus
+		live    channelapi.ChannelStatus
 		missing []string
 	}{
 		base.CauseOperator:     {control: odb.ChannelControl{Paused: true, By: "ann"}, missing: []string{"sku"}},

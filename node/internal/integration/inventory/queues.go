@@ -3,10 +3,11 @@ package inventory
 import (
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -30,7 +31,7 @@ func (in *Integration) QueueChannels(id string) []odb.Named[*odb.ChannelSpec] {
 }
 
 // TargetQueues describes the queues in the order of their targets. activities are by the name of the service.
-func (in *Integration) TargetQueues(status Status, backlogs []api.Subscription, activities map[string]integrationapi.Activity) (queues []integrationapi.TargetQueue) {
+func (in *Integration) TargetQueues(status Status, backlogs []topicapi.Subscription, activities map[string]integrationapi.Activity) (queues []integrationapi.TargetQueue) {
 	for _, t := range in.Model.Targets {
 		if !t.IsQueued() {
 			continue
@@ -41,7 +42,7 @@ func (in *Integration) TargetQueues(status Status, backlogs []api.Subscription, 
 			d := channels[0]
 			q.Channel = d.Name
 			setQueueState(&q, d.S, status.Controls[d.ID], status.Consumers[d.Name])
-			if i := slices.IndexFunc(backlogs, func(s api.Subscription) bool { return s.ID == d.ID }); i >= 0 {
+			if i := slices.IndexFunc(backlogs, func(s topicapi.Subscription) bool { return s.ID == d.ID }); i >= 0 {
 				q.Waiting, q.OldestSeconds, q.Rejected = backlogs[i].Depth+backlogs[i].Delayed, backlogs[i].Oldest, backlogs[i].DeadLetters
 			}
 		}
@@ -50,7 +51,7 @@ func (in *Integration) TargetQueues(status Status, backlogs []api.Subscription, 
 	return queues
 }
 
-func setQueueState(q *integrationapi.TargetQueue, spec *odb.ChannelSpec, control odb.ChannelControl, live api.ChannelStatus) {
+func setQueueState(q *integrationapi.TargetQueue, spec *odb.ChannelSpec, control odb.ChannelControl, live channelapi.ChannelStatus) {
 	switch {
 	case control.Paused:
 		q.State, q.Cause = integrationapi.StatePaused, base.NewCause(base.CauseOperator, "by", control.By)
@@ -60,7 +61,7 @@ func setQueueState(q *integrationapi.TargetQueue, spec *odb.ChannelSpec, control
 		q.State = integrationapi.StateStopped
 	case live.Cause.Is(base.CauseRateLimited), live.Cause.Is(base.CauseChannelRestarting):
 		q.State = integrationapi.StateActive
-	case live.State == api.ChannelDown && live.Reason != "connecting", live.State == api.ChannelPaused, live.Cause.Is(base.CauseRetrying):
+	case live.State == channelapi.ChannelDown && live.Reason != "connecting", live.State == channelapi.ChannelPaused, live.Cause.Is(base.CauseRetrying):
 		q.State, q.Reason, q.Cause = integrationapi.StateBlocked, live.Reason, live.Cause
 	default:
 		q.State = integrationapi.StateActive

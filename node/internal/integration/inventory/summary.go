@@ -5,18 +5,19 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb"
 )
 
 // Status is the run-time state of channels and jobs.
 type Status struct {
-	Controls  map[string]odb.ChannelControl // by ID
-	Consumers map[string]api.ChannelStatus  // by name
-	Jobs      map[string]api.Job            // by name
+	Controls  map[string]odb.ChannelControl       // by ID
+	Consumers map[string]channelapi.ChannelStatus // by name
+	Jobs      map[string]jobapi.Job               // by name
 	Problems  []odb.Problem
 	Snapshot  *odb.Snapshot // may be nil
 }
@@ -91,7 +92,7 @@ func SetMissing(s *integrationapi.Summary, fields []string) {
 	}
 }
 
-func addChannel(s *integrationapi.Summary, d odb.Named[*odb.ChannelSpec], control odb.ChannelControl, live api.ChannelStatus) {
+func addChannel(s *integrationapi.Summary, d odb.Named[*odb.ChannelSpec], control odb.ChannelControl, live channelapi.ChannelStatus) {
 	details := map[string]string{odb.TransportHTTP: d.S.Method + " " + d.S.Path, "file": d.S.File.Pattern, odb.TransportTopic: d.S.Topic.Name}
 	s.Sources = append(s.Sources, integrationapi.Endpoint{Type: d.S.Transport, Connection: d.S.Connection, Detail: details[d.S.Transport], Definition: d.Key()})
 	starting := live.Reason == "connecting"
@@ -100,7 +101,7 @@ func addChannel(s *integrationapi.Summary, d odb.Named[*odb.ChannelSpec], contro
 		s.Paused, s.PausedBy, s.PausedSince = true, control.By, control.Since
 		raise(s, integrationapi.StatePaused, "", base.NewCause(base.CauseOperator, "by", control.By))
 	case !d.S.Enabled:
-	case live.State == api.ChannelDown && !starting || live.State == api.ChannelPaused:
+	case live.State == channelapi.ChannelDown && !starting || live.State == channelapi.ChannelPaused:
 		raise(s, integrationapi.StateBlocked, live.Reason, live.Cause)
 	case control.Restored.Source: // a synchronous HTTP channel has no consumer that reports it
 		raise(s, integrationapi.StateBlocked, "its remembered keys were restored from an earlier state; decide with signalbox todo", base.NewCause(base.CauseRestoredSource))
@@ -109,7 +110,7 @@ func addChannel(s *integrationapi.Summary, d odb.Named[*odb.ChannelSpec], contro
 	}
 }
 
-func (in *Integration) addJob(s *integrationapi.Summary, d odb.Named[*odb.JobSpec], job api.Job) {
+func (in *Integration) addJob(s *integrationapi.Summary, d odb.Named[*odb.JobSpec], job jobapi.Job) {
 	source := integrationapi.Endpoint{Type: "schedule", Detail: job.When, Definition: d.Key()}
 	if q := in.Model.Source.Query; q != nil {
 		source.Connection = q.Connection

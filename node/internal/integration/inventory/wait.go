@@ -3,12 +3,12 @@ package inventory
 import (
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/node/wire/integrationapi"
 )
 
 // WaitOf returns what a run that uses the named connections waits for, or nil.
-func WaitOf(names []string, connections []api.Connection) *integrationapi.Wait {
+func WaitOf(names []string, connections []connectionapi.Connection) *integrationapi.Wait {
 	for _, c := range connections {
 		if c.ThrottledUntil.IsZero() || !slices.Contains(names, c.Name) {
 			continue

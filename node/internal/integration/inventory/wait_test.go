@@ -5,14 +5,14 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/node/wire/integrationapi"
 )
 
 func TestRunWaitsOnlyForItsHeldConnections(t *testing.T) {
 	until, quota := time.Now(), base.NewCause(base.CauseMailQuota)
-	connections := []api.Connection{
+	connections := []connectionapi.Connection{
 		{Name: "db", State: "down", Error: "refused"},
 		{Name: "api", State: "up", Error: "an earlier error", ThrottledUntil: until},
 		{Name: "smtp", State: "down", Error: "over quota", Cause: quota, ThrottledUntil: until},

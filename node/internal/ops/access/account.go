@@ -8,12 +8,13 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/secondfactor"
+	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
 )
 
 // UpdateAccount changes an account, and revokes the credentials that the change ends. If in sets a password,
 // hash replaces the stored one; an empty hash removes it.
-func (a *Manager) UpdateAccount(c *endpoint.Call, name string, in api.UpdateAccount, hash string) (odb.Account, error) {
+func (a *Manager) UpdateAccount(c *endpoint.Call, name string, in accessapi.UpdateAccount, hash string) (odb.Account, error) {
 	a.accounts.Lock()
 	defer a.accounts.Unlock()
 	if in.Disabled || in.Role != odb.Admin {
@@ -61,7 +62,7 @@ func (a *Manager) DeleteAccount(ctx context.Context, name string) error {
 		return err
 	}
 	a.sessions.endAll(name)
-	return a.revokeKinds(ctx, name, "", api.TokenJoin)
+	return a.revokeKinds(ctx, name, "", accessapi.TokenJoin)
 }
 
 func (a *Manager) disableAccount(ctx context.Context, name string) error {

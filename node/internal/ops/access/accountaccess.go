@@ -6,16 +6,16 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/storage/credential"
+	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
 )
 
 // DescribeAccess lists the credentials that an account holds or has created.
 // It returns NotFound only if nothing shows that the account has ever existed.
 // If the details are unreadable, it returns the held credentials and the error.
-func (a *Manager) DescribeAccess(ctx context.Context, name string) (api.AccountAccess, error) {
-	out := api.AccountAccess{Held: []api.Token{}, Created: []api.Token{}}
+func (a *Manager) DescribeAccess(ctx context.Context, name string) (accessapi.AccountAccess, error) {
+	out := accessapi.AccountAccess{Held: []accessapi.Token{}, Created: []accessapi.Token{}}
 	all, err := a.credentials(ctx)
 	if err != nil {
 		return out, err
@@ -52,21 +52,21 @@ func (a *Manager) checkEverExisted(ctx context.Context, name string) error {
 }
 
 // SignOutAccount revokes an account's sessions, tokens and join tokens on every node.
-func (a *Manager) SignOutAccount(ctx context.Context, name string, in api.SignOutAccount) (api.SignedOutAccount, error) {
+func (a *Manager) SignOutAccount(ctx context.Context, name string, in accessapi.SignOutAccount) (accessapi.SignedOutAccount, error) {
 	if in.Disable {
 		if err := a.disableAccount(ctx, name); err != nil && odb.KindOf(err) != odb.NotFound {
-			return api.SignedOutAccount{}, err
+			return accessapi.SignedOutAccount{}, err
 		}
 	}
-	var out api.SignedOutAccount
+	var out accessapi.SignedOutAccount
 	err := credential.Exclusive(ctx, a.env.Store, func(ctx context.Context, lease odb.Lease) error {
 		access, err := a.DescribeAccess(ctx, name)
 		if err != nil && len(access.Held) == 0 {
 			return err
 		}
-		out = api.SignedOutAccount{Revoked: access.Held, Remaining: access.Created, Accounts: access.Accounts}
+		out = accessapi.SignedOutAccount{Revoked: access.Held, Remaining: access.Created, Accounts: access.Accounts}
 		if in.Created {
-			out.Revoked, out.Remaining = append(out.Revoked, access.Created...), []api.Token{}
+			out.Revoked, out.Remaining = append(out.Revoked, access.Created...), []accessapi.Token{}
 		}
 		a.recordEvent(ctx, lease, name, func(e *credential.Events) { e.SignedOut, e.Reused = a.env.Now(), time.Time{} })
 		a.sessions.endAll(name)
@@ -76,28 +76,28 @@ func (a *Manager) SignOutAccount(ctx context.Context, name string, in api.SignOu
 }
 
 // credentials returns all tokens and join tokens, including expired ones, without their details.
-func (a *Manager) credentials(ctx context.Context) ([]api.Token, error) {
+func (a *Manager) credentials(ctx context.Context) ([]accessapi.Token, error) {
 	tokens, err := a.env.Store.ListTokens(ctx)
 	if err != nil {
 		return nil, err
 	}
 	joins, err := a.env.Store.ListJoinTokens(ctx)
-	all := make([]api.Token, 0, len(tokens)+len(joins))
+	all := make([]accessapi.Token, 0, len(tokens)+len(joins))
 	for _, t := range tokens {
 		all = append(all, TokenOf(t))
 	}
 	for _, t := range joins {
-		all = append(all, api.Token{ID: t.ID, Kind: api.TokenJoin, Account: t.By, CreatedBy: t.By, Role: odb.Admin, Note: t.Note, Created: t.Created, Expires: &t.Expires})
+		all = append(all, accessapi.Token{ID: t.ID, Kind: accessapi.TokenJoin, Account: t.By, CreatedBy: t.By, Role: odb.Admin, Note: t.Note, Created: t.Created, Expires: &t.Expires})
 	}
 	return all, err
 }
 
-func (a *Manager) expired(t api.Token) bool {
+func (a *Manager) expired(t accessapi.Token) bool {
 	return t.Expires != nil && !a.env.Now().Before(*t.Expires)
 }
 
 // AddDetails fills in the creator and the last use.
-func (a *Manager) AddDetails(ctx context.Context, tokens []api.Token) error {
+func (a *Manager) AddDetails(ctx context.Context, tokens []accessapi.Token) error {
 	stored, err := a.records.Details.All(ctx)
 	if err != nil {
 		return err
@@ -106,7 +106,7 @@ func (a *Manager) AddDetails(ctx context.Context, tokens []api.Token) error {
 	for _, d := range stored {
 		byID[d.ID] = d
 	}
-	unknown := map[string]*api.Token{}
+	unknown := map[string]*accessapi.Token{}
 	for i := range tokens {
 		t, d := &tokens[i], byID[tokens[i].ID]
 		if use := a.usage.Latest(t.ID, d.LastUse, a.env.Now()); !use.At.IsZero() {

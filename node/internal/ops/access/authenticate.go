@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -101,8 +102,8 @@ func tooMany(wait time.Duration) error {
 }
 
 // Me describes the authenticated caller.
-func (a *Manager) Me(c *endpoint.Call) api.Me {
-	m := api.Me{Account: c.Caller.Account, Role: c.Caller.Role, Token: c.Caller.Token, Identity: c.Caller.Provider}
+func (a *Manager) Me(c *endpoint.Call) signinapi.Me {
+	m := signinapi.Me{Account: c.Caller.Account, Role: c.Caller.Role, Token: c.Caller.Token, Identity: c.Caller.Provider}
 	if !c.Caller.Expires.IsZero() {
 		m.Expires = &c.Caller.Expires
 	}

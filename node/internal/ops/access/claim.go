@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/onetime"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -67,17 +68,17 @@ func (k *claimCode) void() {
 // NewClaimCode makes a one-time code with which the first administrator gets a
 // password, and makes the one before void. The caller shows it to whoever is at
 // the node, and to nobody else. A Conflict says that the cluster is claimed.
-func (a *Manager) NewClaimCode(ctx context.Context) (api.ClaimCode, error) {
+func (a *Manager) NewClaimCode(ctx context.Context) (signinapi.ClaimCode, error) {
 	claimed, err := a.claimed(ctx)
 	if err != nil {
-		return api.ClaimCode{}, err
+		return signinapi.ClaimCode{}, err
 	}
 	if claimed {
 		a.claim.void()
-		return api.ClaimCode{}, odb.Errorf(odb.Conflict, "create claim code", "", "%s", claimedAlready)
+		return signinapi.ClaimCode{}, odb.Errorf(odb.Conflict, "create claim code", "", "%s", claimedAlready)
 	}
 	code, expires := a.claim.renew()
-	return api.ClaimCode{Code: code, Expires: expires.UTC().Truncate(time.Second)}, nil
+	return signinapi.ClaimCode{Code: code, Expires: expires.UTC().Truncate(time.Second)}, nil
 }
 
 const claimedAlready = "the cluster is already claimed: an account has a password; sign in with it, or ask an administrator to create an account for you"
@@ -95,16 +96,16 @@ func (a *Manager) claimed(ctx context.Context) (bool, error) {
 
 // Claim creates the first administrator with a password hash and signs it in, as a browser or with a token.
 // The caller must have passed [Manager.CheckClaimCode].
-func (a *Manager) Claim(c *endpoint.Call, name, hash string, browser bool) (api.Claimed, error) {
+func (a *Manager) Claim(c *endpoint.Call, name, hash string, browser bool) (signinapi.Claimed, error) {
 	a.accounts.Lock()
 	defer a.accounts.Unlock()
 	account, err := a.env.Store.ClaimAccount(c.Context(), name, hash)
 	if odb.KindOf(err) == odb.Conflict {
 		a.claim.void()
-		return api.Claimed{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, claimedAlready)
+		return signinapi.Claimed{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, claimedAlready)
 	}
 	if err != nil {
-		return api.Claimed{}, err
+		return signinapi.Claimed{}, err
 	}
 	a.claim.void()
 	c.Caller.Account, c.Caller.Role = account.Name, account.Role
@@ -137,8 +138,8 @@ func (a *Manager) CheckClaimCode(c *endpoint.Call, code string) error {
 
 // claimedAs signs the new administrator in. The cluster is claimed by now: that
 // the token cannot be made is no failure of the claim.
-func (a *Manager) claimedAs(c *endpoint.Call, account odb.Account, browser bool) (api.Claimed, error) {
-	out := api.Claimed{Account: account.Name, Role: account.Role}
+func (a *Manager) claimedAs(c *endpoint.Call, account odb.Account, browser bool) (signinapi.Claimed, error) {
+	out := signinapi.Claimed{Account: account.Name, Role: account.Role}
 	if browser {
 		me, err := a.signInBrowser(c, account)
 		if err != nil {

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"unicode"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
@@ -105,15 +105,15 @@ func (a *Manager) syncAccount(c *endpoint.Call, p identity.Provider, user identi
 func (a *Manager) pruneTokens(ctx context.Context, account odb.Account, p identity.Provider, user identity.User) error {
 	all, err := a.credentials(ctx)
 	if err == nil {
-		err = a.deleteCredentials(ctx, slices.DeleteFunc(all, func(t api.Token) bool { return t.Account != account.Name || !a.expired(t) }))
+		err = a.deleteCredentials(ctx, slices.DeleteFunc(all, func(t accessapi.Token) bool { return t.Account != account.Name || !a.expired(t) }))
 	}
 	switch {
 	case err != nil:
 		return err
 	case user.Role == "" || ProviderOf(account) != p.Name:
-		return a.revokeKinds(ctx, account.Name, "", append(signInKinds(), api.TokenJoin)...)
+		return a.revokeKinds(ctx, account.Name, "", append(signInKinds(), accessapi.TokenJoin)...)
 	case user.Role != account.Role:
-		return a.revokeKinds(ctx, account.Name, "", api.TokenJoin)
+		return a.revokeKinds(ctx, account.Name, "", accessapi.TokenJoin)
 	}
 	return nil
 }
@@ -152,7 +152,7 @@ func RequireLocal(account odb.Account, operation string) error {
 }
 
 // checkExternalUpdate allows only disabling and enabling an external account.
-func checkExternalUpdate(account odb.Account, in api.UpdateAccount) error {
+func checkExternalUpdate(account odb.Account, in accessapi.UpdateAccount) error {
 	if in.Password == nil && in.Role == account.Role {
 		return nil
 	}

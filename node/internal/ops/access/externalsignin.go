@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -20,12 +22,12 @@ import (
 const providerTime = 12 * time.Second
 
 // IdentityProviders lists the enabled identity providers.
-func (a *Manager) IdentityProviders() []api.IdentityProvider {
-	items := []api.IdentityProvider{}
+func (a *Manager) IdentityProviders() []signinapi.IdentityProvider {
+	items := []signinapi.IdentityProvider{}
 	if snap := a.env.Running(); snap != nil && a.cfg.Identities != nil {
 		for _, def := range odb.Each[*odb.IdentitySpec](snap) {
 			if def.S.Enabled {
-				items = append(items, api.IdentityProvider{Name: def.Name, Type: def.S.Type, Label: cmp.Or(def.S.Label, def.Name)})
+				items = append(items, signinapi.IdentityProvider{Name: def.Name, Type: def.S.Type, Label: cmp.Or(def.S.Label, def.Name)})
 			}
 		}
 	}
@@ -90,55 +92,55 @@ func (a *Manager) signInFailure(c *endpoint.Call, p identity.Provider, err error
 func startKey(c *endpoint.Call) string { return "oidc " + AddrKey(c.Addr()) }
 
 // StartOIDC starts a sign-in with OpenID Connect.
-func (a *Manager) StartOIDC(c *endpoint.Call, in api.StartOIDC) (api.OIDCFlow, error) {
+func (a *Manager) StartOIDC(c *endpoint.Call, in base.StartOIDC) (base.OIDCFlow, error) {
 	if err := a.AdmitSignIn(c, startKey(c)); err != nil {
-		return api.OIDCFlow{}, err
+		return base.OIDCFlow{}, err
 	}
 	p, err := a.provider(c, in.Identity, odb.IdentityOIDC)
 	if err != nil {
-		return api.OIDCFlow{}, err
+		return base.OIDCFlow{}, err
 	}
 	a.guard.failed(startKey(c))
 	ctx, cancel := context.WithTimeout(c.Context(), providerTime)
 	defer cancel()
 	flow, err := a.cfg.Identities.Start(ctx, p, in)
 	if err != nil {
-		return api.OIDCFlow{}, a.signInFailure(c, p, err)
+		return base.OIDCFlow{}, a.signInFailure(c, p, err)
 	}
 	c.Notes.Quiet = true // the audit log records how it finishes
 	return flow, nil
 }
 
 // FinishOIDC completes a sign-in with OpenID Connect. The caller must have passed [Manager.AdmitSignIn].
-func (a *Manager) FinishOIDC(c *endpoint.Call, in api.FinishOIDC) (api.Me, error) {
+func (a *Manager) FinishOIDC(c *endpoint.Call, in signinapi.FinishOIDC) (signinapi.Me, error) {
 	if a.cfg.Identities == nil {
-		return api.Me{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "the cluster has no identity provider")
+		return signinapi.Me{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "the cluster has no identity provider")
 	}
 	flow, err := a.cfg.Identities.OpenFlow(in.Flow)
 	if err != nil {
-		return api.Me{}, a.signInFailure(c, identity.Provider{}, err)
+		return signinapi.Me{}, a.signInFailure(c, identity.Provider{}, err)
 	}
 	p, err := a.provider(c, flow.Provider, odb.IdentityOIDC)
 	if err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	user, err := a.finishFlow(c.Context(), p, flow, in.Response)
 	if pending := devicePending(c, err); pending != nil {
-		return api.Me{}, pending
+		return signinapi.Me{}, pending
 	}
 	if err != nil {
-		return api.Me{}, a.signInFailure(c, p, err)
+		return signinapi.Me{}, a.signInFailure(c, p, err)
 	}
 	a.guard.good(startKey(c))
 	a.logMissingRole(c, p, user)
-	return a.signInExternal(c, p, user, api.SignIn{Token: in.Token, Renewal: in.Renewal})
+	return a.signInExternal(c, p, user, signinapi.SignIn{Token: in.Token, Renewal: in.Renewal})
 }
 
 // devicePending returns the response for a device flow that is still waiting for the user, or nil.
 func devicePending(c *endpoint.Call, err error) error {
-	code := api.CodePending
+	code := signinapi.CodePending
 	if errors.Is(err, identity.ErrSlowDown) {
-		code = api.CodeSlowDown
+		code = signinapi.CodeSlowDown
 	} else if !errors.Is(err, identity.ErrPending) {
 		return nil
 	}
@@ -182,25 +184,25 @@ func directoryKey(p identity.Provider, username string) string {
 }
 
 // SignInDirectory checks a password with a provider of type ldap.
-func (a *Manager) SignInDirectory(c *endpoint.Call, in api.SignIn) (api.Me, error) {
+func (a *Manager) SignInDirectory(c *endpoint.Call, in signinapi.SignIn) (signinapi.Me, error) {
 	if in.Bearer != "" {
-		return api.Me{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an identity provider, not both")
+		return signinapi.Me{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an identity provider, not both")
 	}
 	p, err := a.provider(c, in.Identity, odb.IdentityLDAP)
 	if err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	username := strings.TrimSpace(in.Account)
 	userKey := directoryKey(p, username)
 	if err := a.AdmitSignIn(c, userKey); err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	a.guard.failed(userKey) // in advance, so that concurrent guesses count too
 	ctx, cancel := context.WithTimeout(c.Context(), providerTime)
 	defer cancel()
 	user, err := a.cfg.Identities.Authenticate(ctx, p, username, in.Password)
 	if err != nil {
-		return api.Me{}, a.signInFailure(c, p, err)
+		return signinapi.Me{}, a.signInFailure(c, p, err)
 	}
 	a.guard.good(userKey)
 	a.logMissingRole(c, p, user)
@@ -209,15 +211,15 @@ func (a *Manager) SignInDirectory(c *endpoint.Call, in api.SignIn) (api.Me, erro
 
 // signInExternal issues what in asks for: a renewable token, a token or a session. A session is backed by a token too,
 // so that revoking it works on every node.
-func (a *Manager) signInExternal(c *endpoint.Call, p identity.Provider, user identity.User, in api.SignIn) (api.Me, error) {
+func (a *Manager) signInExternal(c *endpoint.Call, p identity.Provider, user identity.User, in signinapi.SignIn) (signinapi.Me, error) {
 	account, err := a.syncAccount(c, p, user)
 	if err != nil {
-		return api.Me{}, a.signInFailure(c, p, err)
+		return signinapi.Me{}, a.signInFailure(c, p, err)
 	}
 	if in.Renewal != "" && user.Grant != "" {
 		t, err := a.issueRenewable(c.Context(), account, in.Renewal, a.latestExpiry())
 		if err != nil {
-			return api.Me{}, err
+			return signinapi.Me{}, err
 		}
 		return withGrant(a.renewableResponse(c, "token created", account, t, in.Renewal), p, user.Grant), nil
 	}
@@ -228,11 +230,11 @@ func (a *Manager) signInExternal(c *endpoint.Call, p identity.Provider, user ide
 		t.Note = sessionNote
 	}
 	if err := a.env.Store.CreateToken(c.Context(), t); err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	c.Caller.Account, c.Caller.Role = account.Name, account.Role
 	c.Audit("token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
-	me := api.Me{Account: account.Name, Role: account.Role, Token: t.ID, Expires: &expires, Identity: p.Name}
+	me := signinapi.Me{Account: account.Name, Role: account.Role, Token: t.ID, Expires: &expires, Identity: p.Name}
 	if in.Token {
 		me.Bearer = secret
 	} else {
@@ -241,28 +243,28 @@ func (a *Manager) signInExternal(c *endpoint.Call, p identity.Provider, user ide
 	return me, nil
 }
 
-func withGrant(me api.Me, p identity.Provider, grant string) api.Me {
+func withGrant(me signinapi.Me, p identity.Provider, grant string) signinapi.Me {
 	me.Identity, me.Grant, me.RenewAfterSeconds = p.Name, grant, int(p.Recheck.Std().Seconds()/2)
 	return me
 }
 
 // renewExternal asks the provider for the user's groups before it replaces the token. While the provider is
 // unavailable, the old token and its secret stay as they are.
-func (a *Manager) renewExternal(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (api.Me, error) {
+func (a *Manager) renewExternal(c *endpoint.Call, account odb.Account, in signinapi.RenewSignIn) (signinapi.Me, error) {
 	p, enabled := identity.Find(a.env.Running(), ProviderOf(account))
 	if !enabled || a.cfg.Identities == nil {
-		return api.Me{}, odb.Errorf(odb.NotFound, "renew sign-in", account.Name, "its identity provider is disabled or deleted")
+		return signinapi.Me{}, odb.Errorf(odb.NotFound, "renew sign-in", account.Name, "its identity provider is disabled or deleted")
 	}
 	old, err := a.findRenewable(c.Context(), account, in.Renewal)
 	if odb.KindOf(err) == odb.NotFound { // the client may be repeating a request whose response was lost
 		t, err := a.repeatedRenewal(c, account, in)
 		if err != nil {
-			return api.Me{}, err
+			return signinapi.Me{}, err
 		}
 		return withGrant(a.renewableResponse(c, "token renewed", account, t, in.Next), p, ""), nil
 	}
 	if err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	c.Notes.Tried = account.Name
 	user, err := a.recheck(c, p, in.Grant, old.Created)
@@ -275,15 +277,15 @@ func (a *Manager) renewExternal(c *endpoint.Call, account odb.Account, in api.Re
 	}
 	if _, rejected := errors.AsType[*identity.RejectedError](err); rejected {
 		if err := a.env.Store.DeleteToken(c.Context(), old.ID); err != nil && odb.KindOf(err) != odb.NotFound {
-			return api.Me{}, err
+			return signinapi.Me{}, err
 		}
 	}
 	if err != nil {
-		return api.Me{}, retryWithGrant(c, a.signInFailure(c, p, err), user.Grant)
+		return signinapi.Me{}, retryWithGrant(c, a.signInFailure(c, p, err), user.Grant)
 	}
 	t, err := a.rotateToken(c, current, in)
 	if err != nil {
-		return api.Me{}, retryWithGrant(c, err, user.Grant)
+		return signinapi.Me{}, retryWithGrant(c, err, user.Grant)
 	}
 	return withGrant(a.renewableResponse(c, "token renewed", current, t, in.Next), p, user.Grant), nil
 }

@@ -6,12 +6,14 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/secondfactor"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
 // ChangePassword changes the password of the caller's local account. It first verifies the current one as a
 // sign-in does, so that a token or an open browser is not enough. Other browsers are signed out; tokens remain valid.
-func (a *Manager) ChangePassword(c *endpoint.Call, in api.ChangePassword) error {
+func (a *Manager) ChangePassword(c *endpoint.Call, in signinapi.ChangePassword) error {
 	account, err := a.Reverify(c, in.Current, in.Code, wrongCurrent(), "/code")
 	if err != nil {
 		return err
@@ -36,7 +38,7 @@ func (a *Manager) ChangePassword(c *endpoint.Call, in api.ChangePassword) error 
 	}
 	a.sessions.endOthers(account, sessionOf(c))
 	c.Audit("password changed", "subject", account.Name)
-	return a.revokeKinds(c.Context(), account.Name, c.Caller.CredentialID(), api.TokenSession, api.TokenOutage)
+	return a.revokeKinds(c.Context(), account.Name, c.Caller.CredentialID(), accessapi.TokenSession, accessapi.TokenOutage)
 }
 
 func wrongCurrent() error {

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/storage/credential"
+	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,9 +20,9 @@ func (a *Manager) ancestors(ctx context.Context, who endpoint.Caller) ([]string,
 		return nil, nil
 	}
 	d, err := a.records.Details.Get(ctx, who.Token)
-	parent := api.Token{CreatedBy: d.Creator}
+	parent := accessapi.Token{CreatedBy: d.Creator}
 	if err == nil && d.Creator == "" {
-		err = a.findCreators(ctx, map[string]*api.Token{who.Token: &parent})
+		err = a.findCreators(ctx, map[string]*accessapi.Token{who.Token: &parent})
 	}
 	return slices.DeleteFunc(withNames(d.Ancestors, parent.CreatedBy), func(name string) bool { return name == "" || name == who.Account }), err
 }
@@ -77,7 +77,7 @@ func (a *Manager) RecordProvisioning(c *endpoint.Call, account odb.Account, crea
 
 // provisionedBy returns the other accounts that an account has created or whose password it has set. A later
 // password does not remove an entry, because anyone who knew the earlier one could have chosen it.
-func (a *Manager) provisionedBy(ctx context.Context, name string) ([]api.ProvisionedAccount, error) {
+func (a *Manager) provisionedBy(ctx context.Context, name string) ([]accessapi.ProvisionedAccount, error) {
 	accounts, err := a.env.Store.ListAccounts(ctx)
 	if err != nil || name == "" {
 		return nil, err
@@ -87,7 +87,7 @@ func (a *Manager) provisionedBy(ctx context.Context, name string) ([]api.Provisi
 		return nil, err
 	}
 	entries, err := a.auditedProvisioning(ctx, name)
-	var out []api.ProvisionedAccount
+	var out []accessapi.ProvisionedAccount
 	for _, account := range accounts {
 		var p credential.Provisioning
 		if i := slices.IndexFunc(records, func(p credential.Provisioning) bool { return p.Describes(account) }); i >= 0 {
@@ -96,7 +96,7 @@ func (a *Manager) provisionedBy(ctx context.Context, name string) ([]api.Provisi
 		audited := func(action string) bool {
 			return slices.ContainsFunc(entries["account/"+account.Name], func(e odb.AuditEntry) bool { return e.Action == action && !e.At.Before(account.Created) })
 		}
-		one := api.ProvisionedAccount{
+		one := accessapi.ProvisionedAccount{
 			Name: account.Name, Role: account.Role, Disabled: account.Disabled,
 			Created:     slices.Contains(p.Creators, name) || audited("createAccount"),
 			PasswordSet: slices.Contains(p.PasswordSetters, name) || audited("updateAccount"),
@@ -127,7 +127,7 @@ func (a *Manager) auditedProvisioning(ctx context.Context, actor string) (map[st
 }
 
 // findCreators searches the audit log for tokens, by ID, that an earlier release created.
-func (a *Manager) findCreators(ctx context.Context, tokens map[string]*api.Token) error {
+func (a *Manager) findCreators(ctx context.Context, tokens map[string]*accessapi.Token) error {
 	if len(tokens) == 0 {
 		return nil
 	}

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/credential"
@@ -63,30 +62,30 @@ func (a *Manager) latestExpiry() time.Time {
 }
 
 // signInRenewable starts a renewable sign-in for an account whose password was verified.
-func (a *Manager) signInRenewable(c *endpoint.Call, account odb.Account, secret string) (api.Me, error) {
+func (a *Manager) signInRenewable(c *endpoint.Call, account odb.Account, secret string) (signinapi.Me, error) {
 	t, err := a.issueRenewable(c.Context(), account, secret, a.latestExpiry())
 	if err == nil {
 		err = a.confirmCredentials(c, account, t)
 	}
 	if err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	return a.renewableResponse(c, "token created", account, t, secret), nil
 }
 
-func (a *Manager) renewableResponse(c *endpoint.Call, action string, account odb.Account, t odb.Token, secret string) api.Me {
+func (a *Manager) renewableResponse(c *endpoint.Call, action string, account odb.Account, t odb.Token, secret string) signinapi.Me {
 	c.Caller.Account, c.Caller.Role = account.Name, account.Role
 	a.NoteUse(c, t.ID)
 	c.Audit(action, "subject", t.Account, "token", t.ID, "role", string(t.Role))
-	return api.Me{Account: account.Name, Role: account.Role, Token: t.ID, Expires: &t.Expires, Bearer: renewableToken(account, secret)}
+	return signinapi.Me{Account: account.Name, Role: account.Role, Token: t.ID, Expires: &t.Expires, Bearer: renewableToken(account, secret)}
 }
 
 // Renew replaces a renewable token. Unknown accounts and wrong secrets get the same response.
-func (a *Manager) Renew(c *endpoint.Call, in api.RenewSignIn) (api.Me, error) {
+func (a *Manager) Renew(c *endpoint.Call, in signinapi.RenewSignIn) (signinapi.Me, error) {
 	if err := a.CheckThrottle(c); err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
-	var me api.Me
+	var me signinapi.Me
 	account, err := a.env.Store.Account(c.Context(), in.Account)
 	if err == nil {
 		c.About("account", account.Name)
@@ -94,24 +93,24 @@ func (a *Manager) Renew(c *endpoint.Call, in api.RenewSignIn) (api.Me, error) {
 	}
 	if kind := odb.KindOf(err); kind == odb.NotFound || kind == odb.Invalid {
 		a.CountGuess(c, "token")
-		return api.Me{}, a.unauthorized(c, "the sign-in has expired or was revoked, or the account has changed; sign in again")
+		return signinapi.Me{}, a.unauthorized(c, "the sign-in has expired or was revoked, or the account has changed; sign in again")
 	}
 	return me, err
 }
 
-func (a *Manager) renewAccount(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (api.Me, error) {
+func (a *Manager) renewAccount(c *endpoint.Call, account odb.Account, in signinapi.RenewSignIn) (signinapi.Me, error) {
 	if ProviderOf(account) != "" {
 		return a.renewExternal(c, account, in)
 	}
 	t, err := a.rotateToken(c, account, in)
 	if err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	return a.renewableResponse(c, "token renewed", account, t, in.Next), nil
 }
 
 // rotateToken replaces the token of in.Renewal with that of in.Next, under the same ID.
-func (a *Manager) rotateToken(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (t odb.Token, err error) {
+func (a *Manager) rotateToken(c *endpoint.Call, account odb.Account, in signinapi.RenewSignIn) (t odb.Token, err error) {
 	if _, err = a.findRenewable(c.Context(), account, in.Renewal); err == nil { // a wrong secret must not cost a lease
 		err = credential.Exclusive(c.Context(), a.env.Store, func(ctx context.Context, lease odb.Lease) (err error) {
 			t, err = a.replaceToken(ctx, lease, account, in)
@@ -124,7 +123,7 @@ func (a *Manager) rotateToken(c *endpoint.Call, account odb.Account, in api.Rene
 	return t, err
 }
 
-func (a *Manager) replaceToken(ctx context.Context, lease odb.Lease, account odb.Account, in api.RenewSignIn) (odb.Token, error) {
+func (a *Manager) replaceToken(ctx context.Context, lease odb.Lease, account odb.Account, in signinapi.RenewSignIn) (odb.Token, error) {
 	t, err := a.findRenewable(ctx, account, in.Renewal)
 	if err != nil {
 		return t, err
@@ -142,7 +141,7 @@ func (a *Manager) replaceToken(ctx context.Context, lease odb.Lease, account odb
 
 // repeatedRenewal handles a secret that is not current. If the token of in.Next exists, the client is repeating a
 // request whose response was lost. Otherwise, a spent secret proves that two clients share the sign-in, which ends.
-func (a *Manager) repeatedRenewal(c *endpoint.Call, account odb.Account, in api.RenewSignIn) (t odb.Token, err error) {
+func (a *Manager) repeatedRenewal(c *endpoint.Call, account odb.Account, in signinapi.RenewSignIn) (t odb.Token, err error) {
 	id, err := a.records.Spent.Get(c.Context(), renewableToken(account, in.Renewal))
 	if err != nil {
 		return t, err

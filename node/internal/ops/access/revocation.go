@@ -6,11 +6,11 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
 )
 
@@ -48,14 +48,14 @@ func (a *Manager) Issue(c *endpoint.Call, id string, create func(context.Context
 // revokeKinds deletes an account's credentials of the given kinds, except the one with the ID keep.
 func (a *Manager) revokeKinds(ctx context.Context, account, keep string, kinds ...string) error {
 	return credential.Exclusive(ctx, a.env.Store, func(ctx context.Context, lease odb.Lease) error {
-		if keep == "" && slices.Contains(kinds, api.TokenSession) {
+		if keep == "" && slices.Contains(kinds, accessapi.TokenSession) {
 			a.recordEvent(ctx, lease, account, func(e *credential.Events) { e.SignedOut = a.env.Now() })
 		}
 		all, err := a.credentials(ctx)
 		if err != nil {
 			return err
 		}
-		return a.deleteCredentials(ctx, slices.DeleteFunc(all, func(t api.Token) bool {
+		return a.deleteCredentials(ctx, slices.DeleteFunc(all, func(t accessapi.Token) bool {
 			return t.Account != account || t.ID == keep || !slices.Contains(kinds, t.Kind) || a.expired(t)
 		}))
 	})
@@ -63,26 +63,26 @@ func (a *Manager) revokeKinds(ctx context.Context, account, keep string, kinds .
 
 // revokeAfterUpdate ends what must not return if the update of an account is reversed. It also considers the
 // previous state, because an earlier release may have set that without revoking anything.
-func (a *Manager) revokeAfterUpdate(ctx context.Context, before odb.Account, in api.UpdateAccount) error {
+func (a *Manager) revokeAfterUpdate(ctx context.Context, before odb.Account, in accessapi.UpdateAccount) error {
 	var kinds []string
 	disabled := in.Disabled || before.Disabled
 	if disabled {
-		kinds = append(kinds, api.TokenRenewable)
+		kinds = append(kinds, accessapi.TokenRenewable)
 	}
 	if disabled || in.Password != nil {
 		a.sessions.endAll(before.Name)
-		kinds = append(kinds, api.TokenSession, api.TokenOutage)
+		kinds = append(kinds, accessapi.TokenSession, accessapi.TokenOutage)
 	}
 	if disabled || in.Role != odb.Admin || before.Role != odb.Admin {
-		kinds = append(kinds, api.TokenJoin)
+		kinds = append(kinds, accessapi.TokenJoin)
 	}
 	return a.revokeKinds(ctx, before.Name, "", kinds...)
 }
 
-func (a *Manager) deleteCredentials(ctx context.Context, tokens []api.Token) error {
+func (a *Manager) deleteCredentials(ctx context.Context, tokens []accessapi.Token) error {
 	for _, t := range tokens {
 		remove := a.env.Store.DeleteToken
-		if t.Kind == api.TokenJoin {
+		if t.Kind == accessapi.TokenJoin {
 			remove = a.env.Store.DeleteJoinToken
 		}
 		if err := remove(ctx, t.ID); err != nil && odb.KindOf(err) != odb.NotFound {
@@ -124,5 +124,5 @@ func (a *Manager) CheckJoinToken(ctx context.Context, id string) error {
 	if err != nil || valid && !credential.Predates(all[i].Created, creator.Created, a.env.Now()) {
 		return err
 	}
-	return a.deleteCredentials(ctx, []api.Token{{ID: id, Kind: api.TokenJoin}})
+	return a.deleteCredentials(ctx, []accessapi.Token{{ID: id, Kind: accessapi.TokenJoin}})
 }

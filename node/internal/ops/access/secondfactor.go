@@ -8,6 +8,8 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/secondfactor"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/keyapi"
 	"signalbox.internal/odb"
 )
 
@@ -49,14 +51,14 @@ func (a *Manager) ChangeFactor(c *endpoint.Call, name string, change func(*secon
 
 // signInKinds returns the kinds of credentials that signing in issues.
 func signInKinds() []string {
-	return []string{api.TokenSignIn, api.TokenRenewable, api.TokenSession, api.TokenOutage}
+	return []string{accessapi.TokenSignIn, accessapi.TokenRenewable, accessapi.TokenSession, accessapi.TokenOutage}
 }
 
 // ReencryptFactors is the step of a key rotation that re-encrypts the second factors.
-func (a *Manager) ReencryptFactors(ctx context.Context, r *api.Rotation) error {
+func (a *Manager) ReencryptFactors(ctx context.Context, r *keyapi.Rotation) error {
 	unreadable, err := a.factors.Reencrypt(ctx)
 	for _, name := range unreadable {
-		r.Failed = append(r.Failed, api.UnsealProblem{
+		r.Failed = append(r.Failed, keyapi.UnsealProblem{
 			Kind: "account", Name: name, Reason: "its second factor cannot be decrypted; start a node that has the key, or run signalbox accounts second-factor reset",
 		})
 	}

@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/internal/platform/boundedmap"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -192,17 +193,17 @@ func SameOrigin(r *http.Request) bool {
 }
 
 // SignInPassword signs in a local account. Incorrect passwords throttle the address and lock the account.
-func (a *Manager) SignInPassword(c *endpoint.Call, in api.SignIn) (api.Me, error) {
+func (a *Manager) SignInPassword(c *endpoint.Call, in signinapi.SignIn) (signinapi.Me, error) {
 	name := odb.CleanName(in.Account)
 	if odb.CheckName(name) != nil {
 		name = "" // no account has it, and the guard keeps no text of any length
 	}
 	account, err := a.verifySignIn(c, name, in)
 	if err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	c.Notes.Tried = account.Name
-	var me api.Me
+	var me signinapi.Me
 	switch {
 	case in.Renewal != "":
 		me, err = a.signInRenewable(c, account, in.Renewal)
@@ -218,29 +219,29 @@ func (a *Manager) SignInPassword(c *endpoint.Call, in api.SignIn) (api.Me, error
 }
 
 // SignInBearer opens a session for a bearer token, so that a page need not store the token.
-func (a *Manager) SignInBearer(c *endpoint.Call, in api.SignIn) (api.Me, error) {
+func (a *Manager) SignInBearer(c *endpoint.Call, in signinapi.SignIn) (signinapi.Me, error) {
 	if in.Account != "" || in.Password != "" || in.Token {
-		return api.Me{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an account and password, not both")
+		return signinapi.Me{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "provide either a bearer token or an account and password, not both")
 	}
 	bearer := strings.TrimSpace(in.Bearer)
 	if isRenewable(bearer) { // the session would outlive the token's 12 hours
-		return api.Me{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a renewable token cannot open a browser session; sign in with the password")
+		return signinapi.Me{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a renewable token cannot open a browser session; sign in with the password")
 	}
 	if strings.HasPrefix(bearer, outagePrefix) {
-		return api.Me{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a token that was issued during an ODB outage cannot open a browser session; sign in with the password")
+		return signinapi.Me{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a token that was issued during an ODB outage cannot open a browser session; sign in with the password")
 	}
 	hash := security.HashToken(bearer)
 	who, err := a.byToken(c, hash)
 	if err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	if who.Local { // it is new at each start of the node, and is nobody's account
-		return api.Me{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "the node's local token is only for clients on its host; sign in with an account's token")
+		return signinapi.Me{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "the node's local token is only for clients on its host; sign in with an account's token")
 	}
 	c.Notes.Tried = who.Account
 	c.About("account", who.Account)
 	x := a.openSession(c, session{account: who.Account, token: hash, expires: who.Expires})
-	return api.Me{Account: who.Account, Role: who.Role, Token: who.Token, Expires: &x.expires, CSRF: x.csrf}, nil
+	return signinapi.Me{Account: who.Account, Role: who.Role, Token: who.Token, Expires: &x.expires, CSRF: x.csrf}, nil
 }
 
 // openSession opens a session and gives its cookie to the browser.
@@ -307,14 +308,14 @@ func (a *Manager) verify(c *endpoint.Call, name, password, code string) (odb.Acc
 }
 
 // signInToken signs in a program that is no browser.
-func (a *Manager) signInToken(c *endpoint.Call, account odb.Account) (api.Me, error) {
+func (a *Manager) signInToken(c *endpoint.Call, account odb.Account) (signinapi.Me, error) {
 	secret, t, err := a.mint(c, account)
 	if err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	c.Caller.Account, c.Caller.Role = account.Name, account.Role
 	c.Audit("token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
-	return api.Me{Account: account.Name, Role: account.Role, Token: t.ID, Expires: &t.Expires, Bearer: secret}, nil
+	return signinapi.Me{Account: account.Name, Role: account.Role, Token: t.ID, Expires: &t.Expires, Bearer: secret}, nil
 }
 
 // mint makes a token of an account that has just signed in, as long as a session.

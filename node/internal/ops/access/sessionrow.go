@@ -39,22 +39,22 @@ func (a *Manager) storeSessionRow(ctx context.Context, row odb.Token, account od
 }
 
 // signInBrowser opens a session for an account whose password was verified.
-func (a *Manager) signInBrowser(c *endpoint.Call, account odb.Account) (api.Me, error) {
+func (a *Manager) signInBrowser(c *endpoint.Call, account odb.Account) (signinapi.Me, error) {
 	s := a.newPasswordSession(account, sessionNote, sessionLife)
 	if err := a.storeSessionRow(c.Context(), s.row, account); err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	if err := a.confirmCredentials(c, account, s.row); err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	x := a.openSession(c, s)
-	return api.Me{Account: account.Name, Role: account.Role, Expires: &x.expires, CSRF: x.csrf}, nil
+	return signinapi.Me{Account: account.Name, Role: account.Role, Expires: &x.expires, CSRF: x.csrf}, nil
 }
 
 // signInDuringOutage opens a session with a pending row, for a browser or as a bearer token.
-func (a *Manager) signInDuringOutage(c *endpoint.Call, account odb.Account, bearer bool) api.Me {
+func (a *Manager) signInDuringOutage(c *endpoint.Call, account odb.Account, bearer bool) signinapi.Me {
 	s := a.newPasswordSession(account, outageNote, outageLife)
-	me := api.Me{Account: account.Name, Role: account.Role, Expires: &s.expires, OutageNode: a.env.Node}
+	me := signinapi.Me{Account: account.Name, Role: account.Role, Expires: &s.expires, OutageNode: a.env.Node}
 	if bearer {
 		me.Token = s.row.ID
 		me.Bearer, _ = a.sessions.open(outagePrefix, s)
@@ -172,7 +172,7 @@ func (s *sessions) confirm(x *session) {
 
 // ExplainOutage extends the problem of a sign-in that needs the ODB with the methods that do not.
 func ExplainOutage(c *endpoint.Call, err error, p *api.Problem) {
-	signsIn := slices.Contains([]string{signinapi.SignIn.ID, signinapi.StartOIDC.ID, signinapi.FinishOIDC.ID, signinapi.RenewSignIn.ID}, c.Route.ID)
+	signsIn := slices.Contains([]string{signinapi.SignInOp.ID, signinapi.StartOIDC.ID, signinapi.FinishOIDCOp.ID, signinapi.RenewSignInOp.ID}, c.Route.ID)
 	if signsIn && odb.KindOf(err) == odb.Unavailable && p.Status == http.StatusServiceUnavailable {
 		p.Detail += ". Single sign-on, renewal, recovery codes and enrollment need the ODB; sign in to a local account with its password and, if it has one, its authenticator app"
 	}

@@ -7,6 +7,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/secondfactor"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
@@ -76,7 +77,7 @@ func (a *Manager) recordAside(c *endpoint.Call, action, account string) {
 
 // verifySignIn is [Manager.verify] for a sign-in. An account that lacks a required second factor is offered
 // one, and signs in by repeating the request with the ticket and the first code.
-func (a *Manager) verifySignIn(c *endpoint.Call, name string, in api.SignIn) (odb.Account, error) {
+func (a *Manager) verifySignIn(c *endpoint.Call, name string, in signinapi.SignIn) (odb.Account, error) {
 	account, err := a.verify(c, name, in.Password, in.Code)
 	if err != nil || !mustEnroll(account) {
 		return account, err

@@ -7,21 +7,23 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/identity"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
 
 // TestSignIn runs one step of a sign-in with a provider, even a disabled one. It creates no account or token.
-func (a *Manager) TestSignIn(c *endpoint.Call, name string, in api.TestSignIn) (api.SignInReport, error) {
+func (a *Manager) TestSignIn(c *endpoint.Call, name string, in signinapi.TestSignIn) (signinapi.SignInReport, error) {
 	p, _ := identity.Find(a.env.Running(), name)
 	if p.IdentitySpec == nil || a.cfg.Identities == nil {
-		return api.SignInReport{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "the cluster has no identity provider %.150q", name)
+		return signinapi.SignInReport{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "the cluster has no identity provider %.150q", name)
 	}
 	c.About(identity.Kind, name)
 	if err := checkTestStep(p, in); err != nil {
-		return api.SignInReport{}, err
+		return signinapi.SignInReport{}, err
 	}
 	ctx, cancel := context.WithTimeout(c.Context(), providerTime)
 	defer cancel()
@@ -32,7 +34,7 @@ func (a *Manager) TestSignIn(c *endpoint.Call, name string, in api.TestSignIn) (
 		username := strings.TrimSpace(in.Account)
 		key := directoryKey(p, username)
 		if wait := a.guard.wait(key); wait > 0 {
-			return api.SignInReport{}, tooMany(wait)
+			return signinapi.SignInReport{}, tooMany(wait)
 		}
 		a.guard.failed(key)
 		if user, err = a.cfg.Identities.Authenticate(ctx, p, username, in.Password); err == nil {
@@ -41,26 +43,26 @@ func (a *Manager) TestSignIn(c *endpoint.Call, name string, in api.TestSignIn) (
 	case in.Flow != "":
 		user, err = a.finishTestFlow(ctx, p, in)
 		if pending := devicePending(c, err); pending != nil {
-			return api.SignInReport{}, pending
+			return signinapi.SignInReport{}, pending
 		}
 	default:
-		var flow api.OIDCFlow
-		if flow, err = a.cfg.Identities.StartTest(ctx, p, api.StartOIDC{RedirectURI: in.RedirectURI, Device: in.Device, Renewable: true}); err == nil {
+		var flow base.OIDCFlow
+		if flow, err = a.cfg.Identities.StartTest(ctx, p, base.StartOIDC{RedirectURI: in.RedirectURI, Device: in.Device, Renewable: true}); err == nil {
 			c.Notes.Quiet = true // the audit log records how it finishes
-			return api.SignInReport{Pending: &flow}, nil
+			return signinapi.SignInReport{Pending: &flow}, nil
 		}
 	}
-	report := api.SignInReport{Claims: user.Claims}
+	report := signinapi.SignInReport{Claims: user.Claims}
 	if err != nil {
 		report.Error = identity.Explain(err)
 	} else if report, err = a.signInReport(c.Context(), p, user); err != nil {
-		return api.SignInReport{}, err
+		return signinapi.SignInReport{}, err
 	}
 	c.Audit("sign-in tested", "user", report.Account, "ok", report.OK)
 	return report, nil
 }
 
-func checkTestStep(p identity.Provider, in api.TestSignIn) error {
+func checkTestStep(p identity.Provider, in signinapi.TestSignIn) error {
 	steps := 0
 	for _, given := range []bool{in.RedirectURI != "", in.Device, in.Flow != ""} {
 		if given {
@@ -77,7 +79,7 @@ func checkTestStep(p identity.Provider, in api.TestSignIn) error {
 	return faults.Err("test sign-in", p.Name)
 }
 
-func (a *Manager) finishTestFlow(ctx context.Context, p identity.Provider, in api.TestSignIn) (identity.User, error) {
+func (a *Manager) finishTestFlow(ctx context.Context, p identity.Provider, in signinapi.TestSignIn) (identity.User, error) {
 	flow, err := a.cfg.Identities.OpenTestFlow(in.Flow)
 	if err != nil {
 		return identity.User{}, err
@@ -89,13 +91,13 @@ func (a *Manager) finishTestFlow(ctx context.Context, p identity.Provider, in ap
 }
 
 // signInReport returns what [Manager.syncAccount] would decide.
-func (a *Manager) signInReport(ctx context.Context, p identity.Provider, user identity.User) (api.SignInReport, error) {
+func (a *Manager) signInReport(ctx context.Context, p identity.Provider, user identity.User) (signinapi.SignInReport, error) {
 	all, err := a.env.Store.ListAccounts(ctx)
 	if err != nil {
-		return api.SignInReport{}, err
+		return signinapi.SignInReport{}, err
 	}
 	account, _ := findExternal(all, p, user)
-	report := api.SignInReport{Account: account.Name, Role: user.Role, Renewable: user.Grant != "", Groups: user.Groups, Claims: user.Claims}
+	report := signinapi.SignInReport{Account: account.Name, Role: user.Role, Renewable: user.Grant != "", Groups: user.Groups, Claims: user.Claims}
 	switch {
 	case account.Disabled:
 		report.Error = "the account " + account.Name + " is disabled on this cluster"

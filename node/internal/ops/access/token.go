@@ -3,16 +3,16 @@ package access
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/storage/credential"
+	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
 )
 
 // TokenOf converts a stored token for a response, without its hash and details.
-func TokenOf(t odb.Token) api.Token {
-	out := api.Token{ID: t.ID, Account: t.Account, Role: t.Role, Note: t.Note, Created: t.Created, Kind: tokenKind(t.Note)}
-	if out.Kind != api.TokenAccess {
+func TokenOf(t odb.Token) accessapi.Token {
+	out := accessapi.Token{ID: t.ID, Account: t.Account, Role: t.Role, Note: t.Note, Created: t.Created, Kind: tokenKind(t.Note)}
+	if out.Kind != accessapi.TokenAccess {
 		out.CreatedBy = t.Account
 	}
 	if !t.Expires.IsZero() {
@@ -25,15 +25,15 @@ func TokenOf(t odb.Token) api.Token {
 func tokenKind(note string) string {
 	switch note {
 	case signInNote:
-		return api.TokenSignIn
+		return accessapi.TokenSignIn
 	case renewableNote:
-		return api.TokenRenewable
+		return accessapi.TokenRenewable
 	case sessionNote:
-		return api.TokenSession
+		return accessapi.TokenSession
 	case outageNote:
-		return api.TokenOutage
+		return accessapi.TokenOutage
 	}
-	return api.TokenAccess
+	return accessapi.TokenAccess
 }
 
 // RevokeToken deletes a token and notes that in the call's audit entry.

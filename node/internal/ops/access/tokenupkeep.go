@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/storage/credential"
+	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -74,9 +74,11 @@ func (a *Manager) pruneCredentials(ctx context.Context, lease odb.Lease) error {
 	}
 	live := map[string]bool{}
 	for _, t := range all {
-		live[t.ID] = t.Kind == api.TokenAccess || !a.expired(t)
+		live[t.ID] = t.Kind == accessapi.TokenAccess || !a.expired(t)
 	}
-	sessions := slices.DeleteFunc(all, func(t api.Token) bool { return live[t.ID] || t.Kind != api.TokenSession && t.Kind != api.TokenOutage })
+	sessions := slices.DeleteFunc(all, func(t accessapi.Token) bool {
+		return live[t.ID] || t.Kind != accessapi.TokenSession && t.Kind != accessapi.TokenOutage
+	})
 	if err := a.deleteCredentials(ctx, sessions); err != nil {
 		return err
 	}

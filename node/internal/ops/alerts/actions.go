@@ -6,9 +6,10 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/ops/health"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/timetable"
 )
@@ -20,7 +21,7 @@ const (
 
 // Acknowledge records that an account is handling an open incident. The first one counts. The
 // error is NotFound for an unknown incident and Conflict for a resolved one.
-func (m *Manager) Acknowledge(ctx context.Context, id, by string) (api.Alert, error) {
+func (m *Manager) Acknowledge(ctx context.Context, id, by string) (alertapi.Alert, error) {
 	out := m.submit(ctx, request{Acknowledge: id, By: by})
 	return out.Alert, out.err("acknowledge alert", id)
 }
@@ -38,7 +39,7 @@ func (s *state) acknowledge(id string, a action, notifiers []notifier) response 
 }
 
 // Mute suppresses the notifications of matching alerts. The error is Invalid for a bad request.
-func (m *Manager) Mute(ctx context.Context, r api.MuteRequest, by string) (api.AlertMute, error) {
+func (m *Manager) Mute(ctx context.Context, r alertapi.MuteRequest, by string) (alertapi.AlertMute, error) {
 	const op = "mute alerts"
 	length, faults := checkMute(r, m.cfg.Snapshot())
 	now := m.now()
@@ -47,9 +48,9 @@ func (m *Manager) Mute(ctx context.Context, r api.MuteRequest, by string) (api.A
 		faults.Add("/from", "must be in the future, at most 365d ahead; omit it to start now")
 	}
 	if err := faults.Err(op, ""); err != nil {
-		return api.AlertMute{}, err
+		return alertapi.AlertMute{}, err
 	}
-	created := api.AlertMute{ID: odb.NewID(), Rule: odb.CleanName(r.Rule), Object: odb.CleanName(r.Object), Until: stamp(now.Add(length)), By: by, Reason: oneLine(r.Reason)}
+	created := alertapi.AlertMute{ID: odb.NewID(), Rule: odb.CleanName(r.Rule), Object: odb.CleanName(r.Object), Until: stamp(now.Add(length)), By: by, Reason: oneLine(r.Reason)}
 	if r.From.After(now) {
 		created.From, created.Until = stamp(r.From), stamp(r.From.Add(length))
 	}
@@ -64,7 +65,7 @@ func (s *state) mute(m *mute, now time.Time) response {
 	return response{}
 }
 
-func checkMute(r api.MuteRequest, snap *odb.Snapshot) (length time.Duration, faults odb.Faults) {
+func checkMute(r alertapi.MuteRequest, snap *odb.Snapshot) (length time.Duration, faults odb.Faults) {
 	length, err := timetable.ParseDuration(r.For)
 	switch {
 	case strings.TrimSpace(r.For) == "":
@@ -106,7 +107,7 @@ func (s *state) unmute(id string, a action) response {
 
 // Test sends a test notification from this node, regardless of filters and mutes. A failed
 // delivery is a result; the error is NotFound for an unknown notifier.
-func (m *Manager) Test(ctx context.Context, name string) (api.NotifierTest, error) {
+func (m *Manager) Test(ctx context.Context, name string) (alertapi.NotifierTest, error) {
 	for _, n := range odb.Each[*odb.NotifierSpec](m.cfg.Snapshot()) {
 		if n.Name != name {
 			continue
@@ -114,13 +115,13 @@ func (m *Manager) Test(ctx context.Context, name string) (api.NotifierTest, erro
 		start := time.Now()
 		err := m.send(ctx, n, Notification{
 			Status: StatusTest, Incident: odb.NewID(), Cluster: m.cfg.Cluster, Rule: "test", Condition: "test", Object: "notifier/" + name,
-			Severity: api.HealthWarning, Message: "This is a test of the notifier " + name + ". No action is required.", Since: m.now(), URL: m.link("notifiers"),
+			Severity: healthapi.HealthWarning, Message: "This is a test of the notifier " + name + ". No action is required.", Since: m.now(), URL: m.link("notifiers"),
 		})
-		result := api.NotifierTest{OK: err == nil, TookMS: float64(time.Since(start).Microseconds()) / 1000}
+		result := alertapi.NotifierTest{OK: err == nil, TookMS: float64(time.Since(start).Microseconds()) / 1000}
 		if err != nil {
 			result.Error, result.Cause = truncate(err.Error()), failure.Classify(err)
 		}
 		return result, nil
 	}
-	return api.NotifierTest{}, odb.Errorf(odb.NotFound, "test notifier", name, "it does not exist; list the notifiers with signalbox list notifier")
+	return alertapi.NotifierTest{}, odb.Errorf(odb.NotFound, "test notifier", name, "it does not exist; list the notifiers with signalbox list notifier")
 }

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/workflow"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,7 +22,7 @@ func (w *world) ask(name string, n int) {
 		for range n {
 			w.asked++
 			w.approvals = append(w.approvals, workflow.Approval{
-				Run:   api.WorkflowRunRef{Workflow: name, ID: fmt.Sprint("order-", w.asked)},
+				Run:   workflowapi.WorkflowRunRef{Workflow: name, ID: fmt.Sprint("order-", w.asked)},
 				Text:  "Approve 1,250 EUR?",
 				Since: time.Now().Add(time.Duration(w.asked) * time.Microsecond),
 				Due:   time.Now().Add(time.Hour),

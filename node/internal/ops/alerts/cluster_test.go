@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -218,7 +218,7 @@ func TestRandomRestartsAndOutages(t *testing.T) {
 	random := testkit.Rand(t)
 	simulate(t, "a b c", func(w *world) {
 		w.slowReceiver(3 * second)
-		var findings []api.Finding
+		var findings []healthapi.Finding
 		var fired, resolved []string
 		for range 60 {
 			switch id := w.ids[random.IntN(3)]; random.IntN(4) {

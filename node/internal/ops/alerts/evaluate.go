@@ -3,9 +3,9 @@ package alerts
 import (
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -36,13 +36,13 @@ type evaluator struct {
 func (e *evaluator) disturb(now time.Time) { e.disturbed, e.absent = now, nil }
 
 // observe returns the incidents to resolve and the findings to fire. It does not change the state.
-func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (resolved []*incident, firing []api.Finding) {
+func (e *evaluator) observe(s *state, h healthapi.ClusterHealth, now time.Time) (resolved []*incident, firing []healthapi.Finding) {
 	holds := map[key]bool{}
 	for _, f := range h.Findings {
 		k := keyOf(f)
 		if !f.NoAlert {
 			// A warning does not resolve by becoming critical.
-			holds[k], holds[key{k.Rule, k.Object, api.HealthWarning}] = true, true
+			holds[k], holds[key{k.Rule, k.Object, healthapi.HealthWarning}] = true, true
 		}
 	}
 	e.noteFindings(s, h.Findings, holds, now)
@@ -90,7 +90,7 @@ func (e *evaluator) observe(s *state, h api.ClusterHealth, now time.Time) (resol
 }
 
 // fire opens an incident.
-func (s *state) fire(f api.Finding, now time.Time) *incident {
+func (s *state) fire(f healthapi.Finding, now time.Time) *incident {
 	in := &incident{
 		ID: odb.NewID(), key: keyOf(f), Condition: f.Condition, Message: truncate(f.Message), Detail: truncate(f.Detail), Value: f.Value,
 		Since: stamp(f.Since), Fired: now, Affected: f.Affected,
@@ -104,7 +104,7 @@ func (s *state) fire(f api.Finding, now time.Time) *incident {
 // known immediately.
 func (e *evaluator) settling(in *incident, now time.Time) bool {
 	confirmed := !in.Fired.Before(e.disturbed) || e.seen[in.ID].Sub(e.disturbed) >= e.interval
-	return !confirmed && now.Sub(e.disturbed).Abs() < settleTime && in.Condition != api.ConditionNodeDown && in.Condition != api.ConditionODB
+	return !confirmed && now.Sub(e.disturbed).Abs() < settleTime && in.Condition != healthapi.ConditionNodeDown && in.Condition != healthapi.ConditionODB
 }
 
 func (e *evaluator) hold(earlier int) time.Duration {

@@ -4,14 +4,14 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/health"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
 // receives reports whether an incident passes a notifier's filters.
 func receives(spec *odb.NotifierSpec, k key) bool {
-	return (spec.Severity != api.HealthCritical || k.Severity == api.HealthCritical) && selects(spec.Rules, spec.Objects, k)
+	return (spec.Severity != healthapi.HealthCritical || k.Severity == healthapi.HealthCritical) && selects(spec.Rules, spec.Objects, k)
 }
 
 // selects reports whether an incident matches rule and object patterns. Empty patterns match

@@ -3,9 +3,9 @@ package alerts
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/alertapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,9 +22,9 @@ type request struct {
 }
 
 type response struct {
-	List   api.Alerts      `json:"list,omitzero"`
-	Events api.AlertEvents `json:"events,omitzero"`
-	Alert  api.Alert       `json:"alert,omitzero"`
+	List   alertapi.Alerts      `json:"list,omitzero"`
+	Events alertapi.AlertEvents `json:"events,omitzero"`
+	Alert  alertapi.Alert       `json:"alert,omitzero"`
 
 	Witnesses map[string][]string `json:"witnesses,omitempty"` // of the alerts in List, by ID
 

@@ -11,7 +11,8 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,7 +21,7 @@ const (
 	minute = time.Minute
 )
 
-func eventTypes(events api.AlertEvents) string {
+func eventTypes(events alertapi.AlertEvents) string {
 	var types []string
 	for _, e := range slices.Backward(events.Items) {
 		types = append(types, e.Type)
@@ -77,8 +78,8 @@ func TestUncheckedConditionsDoNotResolve(t *testing.T) {
 	simulate(t, "a", func(w *world) {
 		w.find(down("erp"))
 		w.pass(10 * second)
-		gap := api.HealthGap{Conditions: []string{api.ConditionConnectionDown}, Reason: "node b is down"}
-		w.set(func() { w.health = api.ClusterHealth{Gaps: []api.HealthGap{gap}} })
+		gap := healthapi.HealthGap{Conditions: []string{healthapi.ConditionConnectionDown}, Reason: "node b is down"}
+		w.set(func() { w.health = healthapi.ClusterHealth{Gaps: []healthapi.HealthGap{gap}} })
 		w.pass(10 * minute)
 		w.expect("hook firing erp")
 		if got := w.node("a").List(w.t.Context()).Items; len(got) != 1 || got[0].Unchecked != gap.Reason {
@@ -86,7 +87,7 @@ func TestUncheckedConditionsDoNotResolve(t *testing.T) {
 		}
 		gap.Object = "outgoing/crm"
 		w.set(func() {
-			w.health.Gaps = []api.HealthGap{gap, {Conditions: []string{api.ConditionDisk}, Reason: gap.Reason}}
+			w.health.Gaps = []healthapi.HealthGap{gap, {Conditions: []string{healthapi.ConditionDisk}, Reason: gap.Reason}}
 		})
 		w.pass(10 * second)
 		w.expect("hook resolved erp")
@@ -111,7 +112,7 @@ func TestEscalationIsANewIncident(t *testing.T) {
 	simulate(t, "a", func(w *world) {
 		w.define(map[string]string{"hook": "", "pager": `, "severity": "critical"`})
 		warning := down("erp")
-		warning.Severity = api.HealthWarning
+		warning.Severity = healthapi.HealthWarning
 		w.find(warning)
 		w.pass(minute)
 		w.expect("hook firing erp")
@@ -206,7 +207,7 @@ func TestMutes(t *testing.T) {
 		w.find(down("before"))
 		w.pass(10 * second)
 		w.expect("hook firing before")
-		if _, err := b.Mute(w.t.Context(), api.MuteRequest{Object: "outgoing/*", For: "10m"}, "ann"); err != nil {
+		if _, err := b.Mute(w.t.Context(), alertapi.MuteRequest{Object: "outgoing/*", For: "10m"}, "ann"); err != nil {
 			t.Fatal(err)
 		}
 		w.find(down("erp"), down("brief"))
@@ -221,7 +222,7 @@ func TestMutes(t *testing.T) {
 		w.pass(2 * minute)
 		w.expect("hook firing erp")
 
-		mute, _ := b.Mute(w.t.Context(), api.MuteRequest{Rule: "connection-down", For: "1d"}, "ann")
+		mute, _ := b.Mute(w.t.Context(), alertapi.MuteRequest{Rule: "connection-down", For: "1d"}, "ann")
 		w.find(down("erp"), down("crm"))
 		w.pass(minute)
 		w.expect()
@@ -239,9 +240,9 @@ func TestMutes(t *testing.T) {
 func TestScheduledMute(t *testing.T) {
 	simulate(t, "a b", func(w *world) {
 		b := w.node("b")
-		r := api.MuteRequest{From: b.now().Add(10 * minute), For: "10m"}
+		r := alertapi.MuteRequest{From: b.now().Add(10 * minute), For: "10m"}
 		for _, from := range []time.Duration{-time.Hour, maxMuteTime + time.Hour} {
-			if _, err := b.Mute(w.t.Context(), api.MuteRequest{From: b.now().Add(from), For: "1h"}, "ann"); odb.KindOf(err) != odb.Invalid {
+			if _, err := b.Mute(w.t.Context(), alertapi.MuteRequest{From: b.now().Add(from), For: "1h"}, "ann"); odb.KindOf(err) != odb.Invalid {
 				t.Errorf("Mute(from %s) = %v, want Invalid", from, err)
 			}
 		}
@@ -263,13 +264,13 @@ func TestInvalidMutes(t *testing.T) {
 	testkit.Sequential(t)
 	simulate(t, "a", func(w *world) {
 		long := strings.Repeat("x", 501)
-		for _, r := range []api.MuteRequest{{}, {For: "0s"}, {For: "-1h"}, {For: "366d"}, {For: "soon"}, {For: "1h", Rule: long}, {For: "1h", Rule: "connection_down"}, {For: "1h", Object: long}, {For: "1h", Reason: long}} {
+		for _, r := range []alertapi.MuteRequest{{}, {For: "0s"}, {For: "-1h"}, {For: "366d"}, {For: "soon"}, {For: "1h", Rule: long}, {For: "1h", Rule: "connection_down"}, {For: "1h", Object: long}, {For: "1h", Reason: long}} {
 			if _, err := w.node("a").Mute(w.t.Context(), r, "ann"); odb.KindOf(err) != odb.Invalid {
 				t.Errorf("Mute(%.40v) = %v, want Invalid", r, err)
 			}
 		}
 		for i := range maxMutes + 1 {
-			if _, err := w.node("a").Mute(w.t.Context(), api.MuteRequest{For: "1h"}, "ann"); (err == nil) != (i < maxMutes) {
+			if _, err := w.node("a").Mute(w.t.Context(), alertapi.MuteRequest{For: "1h"}, "ann"); (err == nil) != (i < maxMutes) {
 				t.Fatalf("mute %d: %v", i, err)
 			}
 		}
@@ -280,7 +281,7 @@ func TestStormIsBounded(t *testing.T) {
 	testkit.Sequential(t)
 	simulate(t, "a b", func(w *world) {
 		for round := range 2 {
-			var findings []api.Finding
+			var findings []healthapi.Finding
 			var fired, resolved []string
 			for i := range 500 {
 				f := down(fmt.Sprintf("partner-%d-%d", round, i))

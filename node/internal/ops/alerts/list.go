@@ -7,19 +7,20 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/health"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 // List returns the open incidents and the active mutes. It does not need the ODB. Messages and
 // values are current while the finding holds; otherwise an alert says why it cannot be checked.
-func (m *Manager) List(ctx context.Context) api.Alerts {
+func (m *Manager) List(ctx context.Context) alertapi.Alerts {
 	out := m.submit(ctx, request{})
 	list := out.List
 	if len(list.Items) == 0 {
 		return list
 	}
-	h, current := m.cfg.Health(ctx), map[key]api.Finding{}
+	h, current := m.cfg.Health(ctx), map[key]healthapi.Finding{}
 	for _, f := range h.Findings {
 		current[keyOf(f)] = f
 	}
@@ -34,14 +35,14 @@ func (m *Manager) List(ctx context.Context) api.Alerts {
 	return list
 }
 
-func (s *state) list(notifiers []notifier, odbDown bool, now time.Time) api.Alerts {
-	list := api.Alerts{Items: []api.Alert{}, Mutes: s.activeMutes(now)}
+func (s *state) list(notifiers []notifier, odbDown bool, now time.Time) alertapi.Alerts {
+	list := alertapi.Alerts{Items: []alertapi.Alert{}, Mutes: s.activeMutes(now)}
 	for _, in := range s.Incidents {
 		if in.open() {
 			list.Items = append(list.Items, s.alert(in, notifiers, now))
 		}
 	}
-	slices.SortFunc(list.Items, func(a, b api.Alert) int {
+	slices.SortFunc(list.Items, func(a, b alertapi.Alert) int {
 		return cmp.Or(cmp.Compare(a.Severity, b.Severity), b.Since.Compare(a.Since), cmp.Compare(a.Object, b.Object), cmp.Compare(a.ID, b.ID))
 	})
 	switch {
@@ -64,8 +65,8 @@ func (s *state) witnesses() map[string][]string {
 	return all
 }
 
-func (s *state) alert(in *incident, notifiers []notifier, now time.Time) api.Alert {
-	a := api.Alert{
+func (s *state) alert(in *incident, notifiers []notifier, now time.Time) alertapi.Alert {
+	a := alertapi.Alert{
 		ID: in.ID, Rule: in.Rule, Object: in.Object, Severity: in.Severity, Since: in.Since, Message: in.Message, Condition: in.Condition,
 		Detail: in.Detail, Value: in.Value, AcknowledgedBy: in.Acknowledged.By, AcknowledgedAt: in.Acknowledged.At, MutedUntil: s.mutedUntil(in, now),
 		Affected: in.Affected,
@@ -74,21 +75,21 @@ func (s *state) alert(in *incident, notifiers []notifier, now time.Time) api.Ale
 		switch d := in.Deliveries[n.ID]; {
 		case d == nil:
 		case !d.Firing.Sent.IsZero():
-			a.Notifications = append(a.Notifications, api.AlertNotification{Notifier: n.Name, SentAt: d.Firing.Sent})
+			a.Notifications = append(a.Notifications, alertapi.AlertNotification{Notifier: n.Name, SentAt: d.Firing.Sent})
 		case n.S.Enabled && receives(n.S, in.key):
-			a.Notifications = append(a.Notifications, api.AlertNotification{Notifier: n.Name, Error: d.Firing.Error})
+			a.Notifications = append(a.Notifications, alertapi.AlertNotification{Notifier: n.Name, Error: d.Firing.Error})
 		}
 	}
 	return a
 }
 
-func (s *state) activeMutes(now time.Time) []api.AlertMute {
-	active := []api.AlertMute{}
+func (s *state) activeMutes(now time.Time) []alertapi.AlertMute {
+	active := []alertapi.AlertMute{}
 	for _, m := range s.Mutes {
 		if m.end().After(now) {
 			active = append(active, m.AlertMute)
 		}
 	}
-	slices.SortFunc(active, func(a, b api.AlertMute) int { return cmp.Or(a.Until.Compare(b.Until), cmp.Compare(a.ID, b.ID)) })
+	slices.SortFunc(active, func(a, b alertapi.AlertMute) int { return cmp.Or(a.Until.Compare(b.Until), cmp.Compare(a.ID, b.ID)) })
 	return active
 }

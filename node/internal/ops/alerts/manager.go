@@ -9,10 +9,10 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -43,7 +43,7 @@ type Config struct {
 	ID          string // of this node
 	Cluster     string // name of the cluster
 	ClusterID   string // the web console has its first 16 characters in its addresses
-	Health      func(context.Context) api.ClusterHealth
+	Health      func(context.Context) healthapi.ClusterHealth
 	Witnesses   func() map[string][]string                         // see [health.Monitor.Witnesses]
 	Connections func() []outgoing.Health                           // as this node finds them
 	Approvals   func(context.Context) ([]workflow.Approval, error) // the open ones

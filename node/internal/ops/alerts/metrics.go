@@ -3,7 +3,7 @@ package alerts
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 func firingDesc() *prometheus.Desc {
@@ -24,7 +24,7 @@ func (m *Manager) Describe(out chan<- *prometheus.Desc) {
 
 // Collect implements [prometheus.Collector].
 func (m *Manager) Collect(out chan<- prometheus.Metric) {
-	firing := map[string]float64{api.HealthWarning: 0, api.HealthCritical: 0}
+	firing := map[string]float64{healthapi.HealthWarning: 0, healthapi.HealthCritical: 0}
 	unlock := m.lock()
 	for _, in := range m.state.Incidents {
 		if in.open() {

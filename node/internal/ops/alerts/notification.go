@@ -7,7 +7,7 @@ import (
 	"time"
 	"unicode"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -35,8 +35,8 @@ type Notification struct {
 	Since      time.Time `json:"since"`
 	ResolvedAt time.Time `json:"resolved_at,omitzero"`
 
-	Affected *api.Affected `json:"affected,omitempty"`
-	URL      string        `json:"url,omitempty"` // of the web console
+	Affected *healthapi.Affected `json:"affected,omitempty"`
+	URL      string              `json:"url,omitempty"` // of the web console
 
 	// proceed, unless nil, is called after connecting. If it returns false, the sender writes nothing and returns [errPostponed].
 	proceed func(context.Context) bool

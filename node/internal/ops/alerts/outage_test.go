@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -32,7 +32,7 @@ func TestAbandonedLeaseDoesNotBlockTheRecovery(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			simulate(t, "a b", func(w *world) {
 				w.stop("a")
-				w.find(api.Finding{Rule: "node-down", Condition: api.ConditionNodeDown, Severity: api.HealthCritical, Kind: "node", Name: "a"})
+				w.find(healthapi.Finding{Rule: "node-down", Condition: healthapi.ConditionNodeDown, Severity: healthapi.HealthCritical, Kind: "node", Name: "a"})
 				w.pass(10 * second)
 				w.expect("hook firing node/a")
 				w.setODB(false, w.ids...)
@@ -52,7 +52,7 @@ func TestAbandonedLeaseDoesNotBlockTheRecovery(t *testing.T) {
 func TestLateLeaseDoesNotBlockTheRecovery(t *testing.T) {
 	simulate(t, "a b", func(w *world) {
 		w.stop("a")
-		w.find(api.Finding{Rule: "node-down", Condition: api.ConditionNodeDown, Severity: api.HealthCritical, Kind: "node", Name: "a"})
+		w.find(healthapi.Finding{Rule: "node-down", Condition: healthapi.ConditionNodeDown, Severity: healthapi.HealthCritical, Kind: "node", Name: "a"})
 		w.pass(10 * second)
 		w.expect("hook firing node/a")
 		var late odb.Lease

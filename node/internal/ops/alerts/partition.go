@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 const (
@@ -42,11 +42,11 @@ func (a *odbAccess) duration(now time.Time) time.Duration {
 
 // mayBeIsolation reports whether a node that is partitioned would find a condition although it does not hold.
 // The caller holds the lock.
-func (m *Manager) mayBeIsolation(f api.Finding) bool {
+func (m *Manager) mayBeIsolation(f healthapi.Finding) bool {
 	switch f.Condition {
-	case api.ConditionNodeDown, api.ConditionODB, api.ConditionRedis:
+	case healthapi.ConditionNodeDown, healthapi.ConditionODB, healthapi.ConditionRedis:
 		return true
-	case api.ConditionConnectionDown: // unless it failed well before the ODB was lost
+	case healthapi.ConditionConnectionDown: // unless it failed well before the ODB was lost
 		return !m.evaluator.isolated.IsZero() && m.odbAccess.last.Sub(f.Since) < odbInterruption
 	}
 	return false
@@ -65,17 +65,17 @@ func (e *evaluator) noteIsolation(isolated bool, now time.Time) {
 
 // mayHoldElsewhere reports whether an incident could be based on a node from which this one is now isolated.
 func (e *evaluator) mayHoldElsewhere(in *incident) bool {
-	return in.Fired.Before(e.isolated) && in.Condition != api.ConditionNodeDown
+	return in.Fired.Before(e.isolated) && in.Condition != healthapi.ConditionNodeDown
 }
 
 // contradicts reports whether a node was running with the ODB from the start of an incident until now. It was
 // then not down, and its side of a partition has reported the state of the ODB and of Redis. A connection
 // must also have worked on that node.
 func (s status) contradicts(in *incident) bool {
-	if in.Condition == api.ConditionConnectionDown && !s.reached[in.ID] {
+	if in.Condition == healthapi.ConditionConnectionDown && !s.reached[in.ID] {
 		return false
 	}
-	if in.Condition == api.ConditionNodeDown && in.Object != "node/"+s.node.Name {
+	if in.Condition == healthapi.ConditionNodeDown && in.Object != "node/"+s.node.Name {
 		return false
 	}
 	since := s.at.Add(-s.WithODB)
@@ -149,7 +149,7 @@ func (s *state) dropDuplicates(now time.Time) (changed bool) {
 	reported := map[key][]*incident{}
 	for _, in := range s.Incidents {
 		// After the clock was set back, a past incident would overlap each new one.
-		if in.Condition == api.ConditionConnectionDown && in.sentToAny() && !in.Resolved.After(now) {
+		if in.Condition == healthapi.ConditionConnectionDown && in.sentToAny() && !in.Resolved.After(now) {
 			reported[in.key] = append(reported[in.key], in)
 		}
 	}
@@ -196,14 +196,14 @@ func (e *evaluator) restartDelay(k key, now time.Time) {
 
 // noteFindings starts the delay of the findings that appear when a node returns. That node reports what it has
 // observed since it was isolated, and needs time to recover. A finding that was already known is not delayed.
-func (e *evaluator) noteFindings(s *state, findings []api.Finding, holds map[key]bool, now time.Time) {
+func (e *evaluator) noteFindings(s *state, findings []healthapi.Finding, holds map[key]bool, now time.Time) {
 	// A node's report can arrive before it counts as up. A new coordinator cannot tell which findings that adds.
 	continuous := now.Sub(e.observed).Abs() < odbInterruption
 	e.observed = now
 	returned := false
 	for _, in := range s.Incidents {
 		switch {
-		case in.Condition != api.ConditionNodeDown:
+		case in.Condition != healthapi.ConditionNodeDown:
 		case in.open():
 			returned = returned || continuous || !holds[in.key]
 		default:
@@ -217,7 +217,7 @@ func (e *evaluator) noteFindings(s *state, findings []api.Finding, holds map[key
 		}
 		k := keyOf(f)
 		from, known := e.delayFrom[k]
-		if !known && returned && f.Condition != api.ConditionNodeDown {
+		if !known && returned && f.Condition != healthapi.ConditionNodeDown {
 			from = now
 		}
 		delayFrom[k] = from
@@ -226,11 +226,11 @@ func (e *evaluator) noteFindings(s *state, findings []api.Finding, holds map[key
 }
 
 // delayed reports whether a finding has not yet held for its rule's delay.
-func (e *evaluator) delayed(f api.Finding, now time.Time) bool {
+func (e *evaluator) delayed(f healthapi.Finding, now time.Time) bool {
 	since := f.Since
 	if from := e.delayFrom[keyOf(f)]; from.After(since) && !from.After(now) {
 		since = from
-		if f.Condition == api.ConditionConnectionDown && from.Sub(f.Since) > odbInterruption {
+		if f.Condition == healthapi.ConditionConnectionDown && from.Sub(f.Since) > odbInterruption {
 			since = from.Add(settleTime) // the returning node's next health check and its circuit breaker take time
 		}
 	}

@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/wire/healthapi"
 )
 
-func outage(condition, kind, name string, since time.Time) api.Finding {
-	return api.Finding{Rule: condition, Condition: condition, Severity: api.HealthCritical, Kind: kind, Name: name, Since: since, ForSeconds: 30}
+func outage(condition, kind, name string, since time.Time) healthapi.Finding {
+	return healthapi.Finding{Rule: condition, Condition: condition, Severity: healthapi.HealthCritical, Kind: kind, Name: name, Since: since, ForSeconds: 30}
 }
 
 // isolate separates a node from the others, the ODB and the notifiers. Each side finds the other down.
@@ -20,18 +20,18 @@ func (w *world) isolate(id string) {
 	now := time.Now()
 	w.set(func() {
 		w.isolated[id], w.noODB[id], w.offline[id] = true, true, true
-		w.health = api.ClusterHealth{Findings: []api.Finding{outage(api.ConditionNodeDown, "node", id, now)}}
-		own := []api.Finding{outage(api.ConditionODB, "cluster", "acme", now)}
+		w.health = healthapi.ClusterHealth{Findings: []healthapi.Finding{outage(healthapi.ConditionNodeDown, "node", id, now)}}
+		own := []healthapi.Finding{outage(healthapi.ConditionODB, "cluster", "acme", now)}
 		for _, other := range w.ids {
 			if other != id {
-				own = append(own, outage(api.ConditionNodeDown, "node", other, now))
+				own = append(own, outage(healthapi.ConditionNodeDown, "node", other, now))
 			}
 		}
 		w.findsAlone[id] = own
 	})
 }
 
-func (w *world) heal(findings ...api.Finding) {
+func (w *world) heal(findings ...healthapi.Finding) {
 	w.set(func() {
 		clear(w.isolated)
 		clear(w.noODB)
@@ -49,13 +49,13 @@ func TestHealedPartitionSendsNoStaleAlerts(t *testing.T) {
 				w.isolate(id)
 				w.pass(90 * second)
 				w.expect("hook firing node/" + id)
-				lasting := outage(api.ConditionDisk, "node", id, start)
-				w.heal(outage(api.ConditionChannelDown, "channel", "orders", start), lasting)
+				lasting := outage(healthapi.ConditionDisk, "node", id, start)
+				w.heal(outage(healthapi.ConditionChannelDown, "channel", "orders", start), lasting)
 				w.pass(20 * second)
 				w.find(lasting)
 				w.pass(2 * minute)
 				for _, n := range w.expect("hook resolved node/"+id, "hook firing node/"+id) {
-					if n.Status == StatusFiring && n.Condition != api.ConditionDisk {
+					if n.Status == StatusFiring && n.Condition != healthapi.ConditionDisk {
 						t.Errorf("got %+v, want the disk alert", n)
 					}
 				}
@@ -157,11 +157,11 @@ func TestIsolatedNodeReportsOnlyConnectionsThatNoOtherReached(t *testing.T) {
 			simulate(t, "a b c", func(w *world) {
 				start := time.Now()
 				before, during := start.Add(-time.Hour), start.Add(minute)
-				found := map[string]api.Finding{}
+				found := map[string]healthapi.Finding{}
 				w.isolate(id)
 				w.set(func() {
 					for _, name := range []string{"reached", "lasting", "idle", "interrupted", "unknown"} {
-						found[name] = outage(api.ConditionConnectionDown, "outgoing", name, start)
+						found[name] = outage(healthapi.ConditionConnectionDown, "outgoing", name, start)
 						w.findsAlone[id] = append(w.findsAlone[id], found[name])
 					}
 					w.connections = []outgoing.Health{

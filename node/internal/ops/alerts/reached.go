@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 // reachedPath is the peer route that confirms which connections a node could use. Its request has the
@@ -66,7 +66,7 @@ func (m *Manager) unconfirmedConnections() map[string]connectionIncident {
 	defer m.lock()()
 	incidents := map[string]connectionIncident{}
 	for id, in := range m.state.Incidents {
-		if in.Unconfirmed && in.Condition == api.ConditionConnectionDown {
+		if in.Unconfirmed && in.Condition == healthapi.ConditionConnectionDown {
 			incidents[id] = connectionIncident{strings.TrimPrefix(in.Object, "outgoing/"), m.now().Sub(in.Since)}
 		}
 	}

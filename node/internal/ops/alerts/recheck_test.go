@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -63,7 +63,7 @@ func TestHealJustBeforeTheFirstAttempt(t *testing.T) {
 		w.isolate("c")
 		w.set(func() {
 			w.offline["c"] = false
-			w.health = api.ClusterHealth{}
+			w.health = healthapi.ClusterHealth{}
 			w.dial = func(context.Context, string) error { w.heal(); return nil }
 		})
 		w.pass(3 * minute)
@@ -148,8 +148,8 @@ func TestIncidentStaysOpenWhileItsOnlyWitnessIsSilent(t *testing.T) {
 		w.set(func() { w.witnesses = nil })
 		w.stop("a") // its successor has only the stored incidents
 		w.start("a")
-		gap := api.HealthGap{Object: "node/b", Reason: "node b is not responding", Conditions: []string{api.ConditionConnectionDown}}
-		w.set(func() { w.health = api.ClusterHealth{Gaps: []api.HealthGap{gap}} })
+		gap := healthapi.HealthGap{Object: "node/b", Reason: "node b is not responding", Conditions: []string{healthapi.ConditionConnectionDown}}
+		w.set(func() { w.health = healthapi.ClusterHealth{Gaps: []healthapi.HealthGap{gap}} })
 		w.pass(10 * minute)
 		w.expect("hook resolved erp")
 		if open := w.node("a").List(t.Context()).Items; len(open) != 1 || open[0].Unchecked != gap.Reason {

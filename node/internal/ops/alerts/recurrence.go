@@ -3,8 +3,8 @@ package alerts
 import (
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 // A finding that lists events holds for a day after each, so its open incident would hide the next.
@@ -16,10 +16,10 @@ const (
 // maxRepeating is the number of open incidents from which no finding gets another, so that new findings have room.
 const maxRepeating = maxOpen / 2
 
-// recurrences holds when the newest open incident of each finding with [api.Finding.Latest] fired.
+// recurrences holds when the newest open incident of each finding with [healthapi.Finding.Latest] fired.
 type recurrences map[key]time.Time
 
-func newRecurrences(s *state, findings []api.Finding) recurrences {
+func newRecurrences(s *state, findings []healthapi.Finding) recurrences {
 	r := recurrences{}
 	for _, f := range findings {
 		if !f.Latest.IsZero() {
@@ -35,7 +35,7 @@ func newRecurrences(s *state, findings []api.Finding) recurrences {
 }
 
 // due reports whether a finding has an event that started after its newest incident fired.
-func (r recurrences) due(f api.Finding, now time.Time) bool {
+func (r recurrences) due(f healthapi.Finding, now time.Time) bool {
 	fired := r[keyOf(f)]
 	return f.Latest.After(fired) && !f.Latest.After(now) && now.Sub(fired) >= repeatAfter
 }

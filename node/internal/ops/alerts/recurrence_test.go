@@ -5,13 +5,13 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 func TestLaterEventOpensAnotherIncident(t *testing.T) {
 	simulate(t, "a", func(w *world) {
 		gaps := down("meter")
-		gaps.Condition = api.ConditionReadingsLost
+		gaps.Condition = healthapi.ConditionReadingsLost
 		event := func() {
 			gaps.Latest = time.Now()
 			w.find(gaps)
@@ -47,7 +47,7 @@ func TestRecurringEventsResolveOlderIncidents(t *testing.T) {
 		if hour%6 == 0 {
 			gaps.Latest = now.Add(-minute)
 		}
-		resolved, firing := e.observe(s, api.ClusterHealth{Findings: []api.Finding{gaps}}, now)
+		resolved, firing := e.observe(s, healthapi.ClusterHealth{Findings: []healthapi.Finding{gaps}}, now)
 		for _, in := range resolved {
 			in.Resolved = now
 		}
@@ -64,7 +64,7 @@ func TestRecurringEventsResolveOlderIncidents(t *testing.T) {
 func TestRecurringEventsLeaveRoomForOtherAlerts(t *testing.T) {
 	t.Parallel()
 	s, e, now := newState(), evaluator{interval: second}, time.Now()
-	var findings []api.Finding
+	var findings []healthapi.Finding
 	evaluate := func(objects int) (fired int) {
 		for len(findings) < objects {
 			findings = append(findings, down(strconv.Itoa(len(findings))))
@@ -73,7 +73,7 @@ func TestRecurringEventsLeaveRoomForOtherAlerts(t *testing.T) {
 		for i := range findings {
 			findings[i].Since, findings[i].Latest = now.Add(-time.Hour), now.Add(-minute)
 		}
-		_, firing := e.observe(s, api.ClusterHealth{Findings: findings}, now)
+		_, firing := e.observe(s, healthapi.ClusterHealth{Findings: findings}, now)
 		for _, f := range firing {
 			s.fire(f, now)
 		}

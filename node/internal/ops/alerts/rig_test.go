@@ -20,12 +20,12 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -38,12 +38,12 @@ type world struct {
 	mu               sync.Mutex
 	nodes            map[string]*simNode
 	dirs             map[string]string
-	health           api.ClusterHealth
+	health           healthapi.ClusterHealth
 	snapshot         *odb.Snapshot
 	isolated         map[string]bool // from the other nodes
 	noODB            map[string]bool
-	offline          map[string]bool          // reaches no notifier
-	findsAlone       map[string][]api.Finding // replaces health on a node
+	offline          map[string]bool                // reaches no notifier
+	findsAlone       map[string][]healthapi.Finding // replaces health on a node
 	connections      []outgoing.Health
 	readOnly         bool
 	reportsIsolation bool                 // each node finds the others down
@@ -80,7 +80,7 @@ func simulate(t *testing.T, ids string, test func(w *world)) {
 		w := &world{
 			t: t, ids: strings.Fields(ids), nodes: map[string]*simNode{}, dirs: map[string]string{},
 			isolated: map[string]bool{}, noODB: map[string]bool{}, marks: map[string]string{},
-			offline: map[string]bool{}, findsAlone: map[string][]api.Finding{},
+			offline: map[string]bool{}, findsAlone: map[string][]healthapi.Finding{},
 		}
 		w.define(map[string]string{"hook": ""})
 		for _, id := range w.ids {
@@ -120,15 +120,15 @@ func (w *world) define(notifiers map[string]string) {
 	w.set(func() { w.snapshot = snapshot })
 }
 
-func down(name string) api.Finding {
-	return api.Finding{
-		Rule: "connection-down", Condition: api.ConditionConnectionDown, Severity: api.HealthCritical,
+func down(name string) healthapi.Finding {
+	return healthapi.Finding{
+		Rule: "connection-down", Condition: healthapi.ConditionConnectionDown, Severity: healthapi.HealthCritical,
 		Kind: "outgoing", Name: name, Since: time.Now(), Message: "Connection " + name + " is down.",
 	}
 }
 
-func (w *world) find(findings ...api.Finding) {
-	w.set(func() { w.health = api.ClusterHealth{Findings: findings} })
+func (w *world) find(findings ...healthapi.Finding) {
+	w.set(func() { w.health = healthapi.ClusterHealth{Findings: findings} })
 }
 
 func (w *world) start(id string) {
@@ -213,17 +213,17 @@ type environment struct {
 	id string
 }
 
-func (e environment) check(context.Context) (h api.ClusterHealth) {
+func (e environment) check(context.Context) (h healthapi.ClusterHealth) {
 	e.set(func() {
 		h = e.health
 		if own, ok := e.findsAlone[e.id]; ok {
 			h.Findings = own
 		}
 		if e.reportsIsolation {
-			h.Findings = []api.Finding{{Rule: "node-down", Condition: api.ConditionNodeDown, Severity: api.HealthCritical, Kind: "node", Name: "not " + e.id}}
+			h.Findings = []healthapi.Finding{{Rule: "node-down", Condition: healthapi.ConditionNodeDown, Severity: healthapi.HealthCritical, Kind: "node", Name: "not " + e.id}}
 		}
 		if e.reportsODB && slices.ContainsFunc(e.ids, func(id string) bool { return e.noODB[id] }) {
-			h.Findings = []api.Finding{{Rule: "odb", Condition: api.ConditionODB, Severity: api.HealthCritical, Kind: "cluster", Name: "acme"}}
+			h.Findings = []healthapi.Finding{{Rule: "odb", Condition: healthapi.ConditionODB, Severity: healthapi.HealthCritical, Kind: "cluster", Name: "acme"}}
 		}
 	})
 	return h

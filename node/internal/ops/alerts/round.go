@@ -5,9 +5,10 @@ import (
 	"fmt"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/runtime/workflow"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 // loadAttempts is how often a failed read of an available ODB postpones the evaluation.
@@ -62,7 +63,7 @@ func (m *Manager) round(ctx, sending context.Context) {
 
 // hasWork reports whether the coordinator needs the lease: to write, to send, or because a node is
 // down. That node may only be partitioned, and must not resolve the incident about itself.
-func (m *Manager) hasWork(health api.ClusterHealth, notifiers []notifier, approvals []workflow.Approval) bool {
+func (m *Manager) hasWork(health healthapi.ClusterHealth, notifiers []notifier, approvals []workflow.Approval) bool {
 	digest := m.pack().digest
 	defer m.lock()()
 	now := m.now()
@@ -74,12 +75,12 @@ func (m *Manager) hasWork(health api.ClusterHealth, notifiers []notifier, approv
 		work = work || len(m.batch(n, now)) > 0 || m.dueAnnouncement(n, now) != nil
 	}
 	for _, in := range m.state.Incidents {
-		work = work || in.open() && in.Condition == api.ConditionNodeDown
+		work = work || in.open() && in.Condition == healthapi.ConditionNodeDown
 	}
 	return work
 }
 
-func (m *Manager) evaluate(health api.ClusterHealth, witnesses map[string][]string, notifiers []notifier, withoutODB bool) {
+func (m *Manager) evaluate(health healthapi.ClusterHealth, witnesses map[string][]string, notifiers []notifier, withoutODB bool) {
 	defer m.lock()()
 	now := m.now()
 	note := func(event string, in *incident) {
@@ -89,15 +90,15 @@ func (m *Manager) evaluate(health api.ClusterHealth, witnesses map[string][]stri
 	resolved, firing := m.evaluator.observe(m.state, health, now)
 	for _, in := range resolved {
 		in.Resolved = instant.Latest(now, in.Fired)
-		note(api.AlertResolved, in)
+		note(alertapi.AlertResolved, in)
 	}
 	for _, f := range firing {
 		in := m.state.fire(f, now)
-		if in.Condition == api.ConditionConnectionDown {
+		if in.Condition == healthapi.ConditionConnectionDown {
 			in.Witnesses = witnesses[in.Object]
 		}
 		in.Unconfirmed = withoutODB && m.mayBeIsolation(f)
-		note(api.AlertFired, in)
+		note(alertapi.AlertFired, in)
 	}
 	m.maintain(notifiers)
 }

@@ -5,8 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 // Limits of the state.
@@ -39,7 +40,7 @@ type key struct {
 	Severity string `json:"severity"`
 }
 
-func keyOf(f api.Finding) key { return key{f.Rule, f.Kind + "/" + f.Name, f.Severity} }
+func keyOf(f healthapi.Finding) key { return key{f.Rule, f.Kind + "/" + f.Name, f.Severity} }
 
 // incident is one period in which a finding held. The fields up to Fired never change.
 type incident struct {
@@ -52,7 +53,7 @@ type incident struct {
 	Since     time.Time `json:"since"`
 	Fired     time.Time `json:"fired"`
 
-	Affected *api.Affected `json:"affected,omitempty"` // never changes either
+	Affected *healthapi.Affected `json:"affected,omitempty"` // never changes either
 	// Witnesses names the nodes that found the condition, unless all did.
 	Witnesses []string `json:"witnesses,omitempty"`
 
@@ -88,9 +89,9 @@ type outcome struct {
 	ErrorAt time.Time `json:"error_at,omitzero"`
 }
 
-// mute is an [api.AlertMute] with its history.
+// mute is an [alertapi.AlertMute] with its history.
 type mute struct {
-	api.AlertMute
+	alertapi.AlertMute
 	Created time.Time `json:"created"`
 	Removed action    `json:"removed,omitzero"`
 }

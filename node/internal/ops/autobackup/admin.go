@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 )
 
@@ -40,26 +41,26 @@ func (m *Manager) named(ctx context.Context, name string) (*schedule, error) {
 }
 
 // List returns all schedules with their state, by name.
-func (m *Manager) List(ctx context.Context) ([]api.BackupSchedule, error) {
+func (m *Manager) List(ctx context.Context) ([]backupapi.BackupSchedule, error) {
 	snap := m.snap.Load()
 	if snap == nil {
-		return []api.BackupSchedule{}, nil
+		return []backupapi.BackupSchedule{}, nil
 	}
 	return Schedules(ctx, m.cfg.Store, snap, m.cfg.Now())
 }
 
 // Start starts a backup on this node for an account, and returns once the run is visible to all
 // nodes. The error is Conflict if the schedule is paused or another run does not finish soon.
-func (m *Manager) Start(ctx context.Context, name, by string) (api.BackupSchedule, error) {
+func (m *Manager) Start(ctx context.Context, name, by string) (backupapi.BackupSchedule, error) {
 	s, err := m.named(ctx, name)
 	if err != nil {
-		return api.BackupSchedule{}, err
+		return backupapi.BackupSchedule{}, err
 	}
 	if s.paused {
-		return api.BackupSchedule{}, errPaused(name)
+		return backupapi.BackupSchedule{}, errPaused(name)
 	}
 	if !m.cfg.Active() {
-		return api.BackupSchedule{}, odb.Errorf(odb.Conflict, "start backup", name, "node %s is starting or stopping; try again", m.cfg.Node)
+		return backupapi.BackupSchedule{}, odb.Errorf(odb.Conflict, "start backup", name, "node %s is starting or stopping; try again", m.cfg.Node)
 	}
 	result := make(chan error, 1)
 	r := request{id: s.ID, by: by, started: func(err error) {
@@ -82,13 +83,13 @@ func (m *Manager) Start(ctx context.Context, name, by string) (api.BackupSchedul
 		s, err = m.named(ctx, name)
 	}
 	if err != nil {
-		return api.BackupSchedule{}, err
+		return backupapi.BackupSchedule{}, err
 	}
 	return s.view(m.cfg.Now()), nil
 }
 
 // Resume ends the pause that a restore imposes. It does nothing if the schedule is not paused.
-func (m *Manager) Resume(ctx context.Context, name string) (api.BackupSchedule, error) {
+func (m *Manager) Resume(ctx context.Context, name string) (backupapi.BackupSchedule, error) {
 	s, err := m.named(ctx, name)
 	if err == nil && s.paused {
 		s.paused = false
@@ -96,13 +97,13 @@ func (m *Manager) Resume(ctx context.Context, name string) (api.BackupSchedule, 
 		m.wake()
 	}
 	if err != nil {
-		return api.BackupSchedule{}, err
+		return backupapi.BackupSchedule{}, err
 	}
 	return s.view(m.cfg.Now()), nil
 }
 
 // Files lists the files of a schedule at its destination, as this node sees it, newest first.
-func (m *Manager) Files(ctx context.Context, name string) ([]api.BackupFile, error) {
+func (m *Manager) Files(ctx context.Context, name string) ([]backupapi.BackupFile, error) {
 	s, to, err := m.openNamed(ctx, name)
 	if err != nil {
 		return nil, err
@@ -112,10 +113,10 @@ func (m *Manager) Files(ctx context.Context, name string) ([]api.BackupFile, err
 	if err != nil {
 		return nil, destinationProblem(err)
 	}
-	files := []api.BackupFile{}
+	files := []backupapi.BackupFile{}
 	for _, f := range own {
 		if !f.partial {
-			files = append(files, api.BackupFile{Name: f.Name, MadeAt: time.Unix(f.stamp, 0).UTC(), Bytes: f.Size, Unverified: slices.Contains(s.unverified(), f.stamp)})
+			files = append(files, backupapi.BackupFile{Name: f.Name, MadeAt: time.Unix(f.stamp, 0).UTC(), Bytes: f.Size, Unverified: slices.Contains(s.unverified(), f.stamp)})
 		}
 	}
 	return files, nil

@@ -7,7 +7,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 )
@@ -94,7 +94,7 @@ func TestAnotherNodeTakesOver(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inCluster(t, `"cron":"0 3 * * *"`, func(r *rig) {
 				r.archiver.duration.Store(int64(time.Hour))
-				if s := r.after(3*time.Hour + time.Second); s.Running == nil || s.Running.Phase != api.BackupWriting {
+				if s := r.after(3*time.Hour + time.Second); s.Running == nil || s.Running.Phase != backupapi.BackupWriting {
 					r.t.Fatalf("no backup is running: %+v", s)
 				}
 				r.archiver.duration.Store(0)

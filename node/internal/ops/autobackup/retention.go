@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/backupapi"
 )
 
 // freeName deletes what failed runs have left, and returns the name for a new file.
@@ -48,7 +48,7 @@ func (r *run) isLeftover(f ownFile) bool { return f.partial || slices.Contains(r
 
 // applyRetention deletes old files. A failure becomes a warning, because the backup is stored.
 func (r *run) applyRetention(ctx context.Context) {
-	err := r.enter(ctx, api.BackupPruning, r.Last.File)
+	err := r.enter(ctx, backupapi.BackupPruning, r.Last.File)
 	if err == nil {
 		err = r.prune(ctx)
 	}

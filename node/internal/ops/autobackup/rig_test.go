@@ -20,9 +20,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/internal/ops/backup"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 )
 
@@ -341,7 +341,7 @@ func (r *rig) addNode(name string) *testNode {
 }
 
 // after lets time pass and returns the schedule's state.
-func (r *rig) after(d time.Duration) api.BackupSchedule {
+func (r *rig) after(d time.Duration) backupapi.BackupSchedule {
 	r.t.Helper()
 	<-time.After(d) // on the bubble's clock
 	synctest.Wait()
@@ -351,7 +351,7 @@ func (r *rig) after(d time.Duration) api.BackupSchedule {
 }
 
 // run starts a backup manually and returns the state a second later.
-func (r *rig) run() api.BackupSchedule {
+func (r *rig) run() backupapi.BackupSchedule {
 	r.t.Helper()
 	_, err := r.Start(r.t.Context(), r.def.Name, "ada")
 	r.check(err)

@@ -11,9 +11,9 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/internal/ops/backup"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 )
@@ -87,11 +87,11 @@ func (r *run) store(ctx context.Context) error {
 
 // enter stores the phase that is about to start.
 func (r *run) enter(ctx context.Context, phase, name string) error {
-	next := api.BackupRun{Node: r.m.cfg.Node, Started: r.m.cfg.Now(), Phase: phase, File: name}
+	next := backupapi.BackupRun{Node: r.m.cfg.Node, Started: r.m.cfg.Now(), Phase: phase, File: name}
 	if r.Running != nil {
 		next.Started = r.Running.Started
 	}
-	if phase != api.BackupWriting {
+	if phase != backupapi.BackupWriting {
 		r.m.freeMemory() // the previous phase has derived a key, which needs 128 MiB
 	}
 	r.Running, r.Term = &next, r.held.Lease().Term
@@ -103,7 +103,7 @@ func (r *run) enter(ctx context.Context, phase, name string) error {
 // backUp writes and verifies a file, tests it if a test is due, and deletes old files. An error
 // means that no verified backup was stored.
 func (r *run) backUp(ctx context.Context) error {
-	if err := r.enter(ctx, api.BackupWriting, ""); err != nil {
+	if err := r.enter(ctx, backupapi.BackupWriting, ""); err != nil {
 		return err
 	}
 	files, err := r.to.list(ctx)
@@ -115,7 +115,7 @@ func (r *run) backUp(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := r.enter(ctx, api.BackupWriting, name); err != nil {
+	if err := r.enter(ctx, backupapi.BackupWriting, name); err != nil {
 		return err
 	}
 	if err := r.writeVerified(ctx, name); err != nil {
@@ -152,10 +152,10 @@ func (r *run) writeVerified(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	if err := r.enter(ctx, api.BackupVerifying, name); err != nil {
+	if err := r.enter(ctx, backupapi.BackupVerifying, name); err != nil {
 		return err
 	}
-	last := &api.VerifiedBackup{File: name, Node: r.m.cfg.Node, Revision: sum.Revision, Bytes: written.N, SHA256: hex.EncodeToString(hash.Sum(nil))}
+	last := &backupapi.VerifiedBackup{File: name, Node: r.m.cfg.Node, Revision: sum.Revision, Bytes: written.N, SHA256: hex.EncodeToString(hash.Sum(nil))}
 	missing, err := r.verify(ctx, last)
 	if err != nil {
 		return r.to.failed("verify", name, err)
@@ -168,7 +168,7 @@ func (r *run) writeVerified(ctx context.Context, name string) error {
 		r.Last.Warning = describe(fmt.Errorf("service code is missing, so no older file was deleted; redeploy %s", odb.LostCode(missing)))
 	}
 	r.Failures, r.FailedAt, r.Error = 0, time.Time{}, ""
-	r.Running.Phase = api.BackupPruning // the file no longer counts as unverified
+	r.Running.Phase = backupapi.BackupPruning // the file no longer counts as unverified
 	r.DefinitionVersion, r.Unpacked = r.Version, 0
 	for _, part := range sum.Parts {
 		if part.Name != PartDatabases {
@@ -205,7 +205,7 @@ func (r *run) upload(ctx context.Context, name string, seen io.Writer) (backup.S
 }
 
 // verify decrypts and checks the stored file, and compares it with what was written.
-func (r *run) verify(ctx context.Context, written *api.VerifiedBackup) (missing []odb.Package, err error) {
+func (r *run) verify(ctx context.Context, written *backupapi.VerifiedBackup) (missing []odb.Package, err error) {
 	stored := sha256.New()
 	err = r.to.read(ctx, written.File, func(content io.Reader, _ int64) (err error) {
 		missing, err = r.m.cfg.Archiver.Verify(ctx, r.passphrase, io.TeeReader(io.LimitReader(content, written.Bytes+1), stored))
@@ -221,7 +221,7 @@ func (r *run) verify(ctx context.Context, written *api.VerifiedBackup) (missing 
 // test restores the last backup into a temporary directory and records the result. An error means
 // that the test did not take place.
 func (r *run) test(ctx context.Context) error {
-	if err := r.enter(ctx, api.BackupTesting, r.Last.File); err != nil {
+	if err := r.enter(ctx, backupapi.BackupTesting, r.Last.File); err != nil {
 		return err
 	}
 	err := r.to.read(ctx, r.Last.File, func(content io.Reader, _ int64) error {
@@ -236,7 +236,7 @@ func (r *run) test(ctx context.Context) error {
 
 func (r *run) tested(ctx context.Context, err error) {
 	failed := r.Test != nil && r.Test.Error != "" && !r.Test.Skipped // only a successful test may resume retention
-	r.Test = &api.RestoreTest{File: r.Last.File, At: r.m.cfg.Now(), Skipped: errors.Is(err, ErrNoSpace) && !failed}
+	r.Test = &backupapi.RestoreTest{File: r.Last.File, At: r.m.cfg.Now(), Skipped: errors.Is(err, ErrNoSpace) && !failed}
 	if err != nil {
 		r.Test.Error = describe(fmt.Errorf("cannot restore %s: %w", r.Last.File, err))
 	}

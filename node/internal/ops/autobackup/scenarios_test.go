@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 )
 
@@ -60,7 +60,7 @@ func TestOneBackupOnADayWithAClockChange(t *testing.T) {
 		s := &schedule{}
 		s.S, s.Updated = &odb.BackupSpec{Cron: cron, Zone: "America/New_York", Enabled: true}, date
 		first := s.nextBackup(date)
-		s.Last = &api.VerifiedBackup{At: first.Add(time.Minute)}
+		s.Last = &backupapi.VerifiedBackup{At: first.Add(time.Minute)}
 		if second := s.nextBackup(s.Last.At); first.Sub(date) > 12*time.Hour || second.Sub(first) < 22*time.Hour || second.Sub(first) > 25*time.Hour {
 			t.Errorf("%s: the backups after %s are at %s and %s", cron, date, first, second)
 		}

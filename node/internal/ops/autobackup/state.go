@@ -8,9 +8,9 @@ import (
 	"time"
 	"unicode"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -32,9 +32,9 @@ type StateReader interface {
 // state is what the ODB stores about one schedule, in a mark. Only the holder of the lease writes
 // it, except that a paused schedule, which never runs, is resumed without the lease.
 type state struct {
-	api.BackupResults
-	Running *api.BackupRun `json:"running,omitempty"`
-	Term    int64          `json:"term,omitempty"` // of the lease under which Running started
+	backupapi.BackupResults
+	Running *backupapi.BackupRun `json:"running,omitempty"`
+	Term    int64                `json:"term,omitempty"` // of the lease under which Running started
 
 	Restore    string  `json:"restore,omitempty"`    // the schedule is paused unless this is the value of [record.RestoreID]
 	Unverified []int64 `json:"unverified,omitempty"` // the stamps of files that failed runs may have left
@@ -89,12 +89,12 @@ func load(ctx context.Context, store StateReader, defs ...odb.Named[*odb.BackupS
 }
 
 // interrupted records that the node of a run crashed or lost the lease.
-func (s *schedule) interrupted(run *api.BackupRun) {
+func (s *schedule) interrupted(run *backupapi.BackupRun) {
 	cause := fmt.Errorf("node %s failed or lost its connection to the ODB while %s", run.Node, run.Phase)
 	switch run.Phase {
-	case api.BackupTesting:
-		s.Test = &api.RestoreTest{File: run.File, At: run.Started, Error: describe(cause)}
-	case api.BackupPruning: // the next run deletes the remaining files
+	case backupapi.BackupTesting:
+		s.Test = &backupapi.RestoreTest{File: run.File, At: run.Started, Error: describe(cause)}
+	case backupapi.BackupPruning: // the next run deletes the remaining files
 	default:
 		s.fail(cause, run.Started)
 	}
@@ -113,7 +113,7 @@ func (s *state) endRun() {
 
 // unverified returns the stamps of the files that must not count as backups.
 func (s *state) unverified() []int64 {
-	if run := s.Running; run != nil && (run.Phase == api.BackupWriting || run.Phase == api.BackupVerifying) {
+	if run := s.Running; run != nil && (run.Phase == backupapi.BackupWriting || run.Phase == backupapi.BackupVerifying) {
 		if stamp, ok := stampOf(run.File); ok {
 			return append(slices.Clip(s.Unverified), stamp)
 		}
@@ -139,21 +139,21 @@ func describe(err error) string {
 	}, line), maxErrorBytes)
 }
 
-func (s *schedule) view(now time.Time) api.BackupSchedule {
+func (s *schedule) view(now time.Time) backupapi.BackupSchedule {
 	var cause *base.Cause
 	if s.paused {
 		cause = base.NewCause(base.CauseRestoredSchedule)
 	}
-	return api.BackupSchedule{
+	return backupapi.BackupSchedule{
 		Name: s.Name, Connection: s.S.Connection, Path: s.S.Path, Cron: s.S.Cron, Zone: s.S.Zone, Keep: s.S.Keep, Enabled: s.S.Enabled,
 		Paused: s.paused, Cause: cause, Next: s.nextBackup(now), Running: s.Running, BackupResults: s.BackupResults,
 	}
 }
 
 // Schedules returns the backup schedules of a configuration with their state, by name.
-func Schedules(ctx context.Context, store StateReader, snap *odb.Snapshot, now time.Time) ([]api.BackupSchedule, error) {
+func Schedules(ctx context.Context, store StateReader, snap *odb.Snapshot, now time.Time) ([]backupapi.BackupSchedule, error) {
 	all, err := load(ctx, store, odb.Each[*odb.BackupSpec](snap)...)
-	views := make([]api.BackupSchedule, len(all))
+	views := make([]backupapi.BackupSchedule, len(all))
 	for i := range all {
 		views[i] = all[i].view(now)
 	}

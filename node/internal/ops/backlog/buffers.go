@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/common/readings"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // unknownCount is the backlog of a channel that is not running, or of which a node does not respond.
@@ -39,7 +39,7 @@ func (k Checker) countReadings(ctx context.Context, stopped []stoppedConsumer, w
 	all := k.Consumers(ctx).Channels
 	for _, s := range buffered {
 		waiting[s.queue] = unknownCount
-		if i := slices.IndexFunc(all, func(c api.ChannelSummary) bool { return c.Channel == s.name && c.Backlog != nil }); i >= 0 {
+		if i := slices.IndexFunc(all, func(c channelapi.ChannelSummary) bool { return c.Channel == s.name && c.Backlog != nil }); i >= 0 {
 			waiting[s.queue] = all[i].Backlog.Messages
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -16,11 +16,11 @@ const (
 
 // Risks names the queues that lose their consumer, also through deletions that are only
 // proposed. An empty queue counts too, so that the digest does not change with the traffic.
-func (k Checker) Risks(ctx context.Context, snap *odb.Snapshot, items []api.MergeItem, planned []odb.PlannedChange) (risks []api.MergeNotice) {
+func (k Checker) Risks(ctx context.Context, snap *odb.Snapshot, items []promotionapi.MergeItem, planned []odb.PlannedChange) (risks []promotionapi.MergeNotice) {
 	proposed := map[string]bool{}
 	planned = slices.Clip(planned)
 	for _, item := range items {
-		if item.Op == odb.Delete && item.Action != api.MergeCopy && item.Answer == "" {
+		if item.Op == odb.Delete && item.Action != promotionapi.MergeCopy && item.Answer == "" {
 			proposed[item.ID] = true
 			planned = append(planned, odb.PlannedChange{Change: odb.Change{Op: odb.Delete, Kind: item.Kind, Name: item.Name}})
 		}
@@ -28,7 +28,7 @@ func (k Checker) Risks(ctx context.Context, snap *odb.Snapshot, items []api.Merg
 	stopped := plannedStops(snap, odb.Changes(planned))
 	waiting, err := k.waitingIn(ctx, stopped)
 	for _, s := range stopped {
-		n := api.MergeNotice{Code: codeBacklog, Item: s.kind + "/" + s.name, Message: s.warning("would orphan", waiting[s.queue])}
+		n := promotionapi.MergeNotice{Code: codeBacklog, Item: s.kind + "/" + s.name, Message: s.warning("would orphan", waiting[s.queue])}
 		if s.topic != "" {
 			n.Code = codeSubscription
 		}

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,7 +22,7 @@ const (
 
 // backlogSample is the oldest waiting messages of a channel.
 type backlogSample struct {
-	api.Subscription
+	topicapi.Subscription
 	inputs [][]byte
 	err    error // why there are not more
 }
@@ -53,7 +53,7 @@ func (k Checker) sampleMessages(ctx context.Context, packages []string) map[stri
 	if err != nil {
 		k.Env.Log.WarnContext(ctx, "cannot check waiting messages against the new code", "error", err)
 	}
-	all = slices.DeleteFunc(all, func(s api.Subscription) bool { return !affected[s.ID] || s.Depth == 0 })
+	all = slices.DeleteFunc(all, func(s topicapi.Subscription) bool { return !affected[s.ID] || s.Depth == 0 })
 	samples := map[string][]backlogSample{}
 	for _, s := range all {
 		sample := backlogSample{Subscription: s}

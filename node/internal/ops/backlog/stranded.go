@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/shellword"
@@ -19,7 +20,7 @@ import (
 const removalDelay = time.Second
 
 // Stranded returns an error of the plan for each queue or buffer whose waiting messages would lose their consumer.
-func (k Checker) Stranded(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) (notices []api.MergeNotice) {
+func (k Checker) Stranded(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) (notices []promotionapi.MergeNotice) {
 	// A client must not be able to retain its permission by leaving messages unread.
 	stopped := slices.DeleteFunc(plannedStops(snap, changes), func(s stoppedConsumer) bool { return s.revoked })
 	waiting, err := k.waitingIn(ctx, stopped)
@@ -33,7 +34,7 @@ func (k Checker) Stranded(ctx context.Context, snap *odb.Snapshot, changes []odb
 		default:
 			continue
 		}
-		notices = append(notices, api.MergeNotice{Code: "invalid", Item: s.kind + "/" + s.name, Message: s.kind + " " + s.name + ": " + problem})
+		notices = append(notices, promotionapi.MergeNotice{Code: "invalid", Item: s.kind + "/" + s.name, Message: s.kind + " " + s.name + ": " + problem})
 	}
 	return notices
 }

@@ -12,6 +12,8 @@ import (
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -19,18 +21,18 @@ import (
 const ActivationTimeout = 15 * time.Second
 
 // Apply commits changes, waits for their activation and returns the result with its warnings.
-func (w *Writer) Apply(c *endpoint.Call, reason string, changes []odb.Change) (api.Applied, error) {
+func (w *Writer) Apply(c *endpoint.Call, reason string, changes []odb.Change) (revisionapi.Applied, error) {
 	return w.applyJournaled(c, reason, changes, nil)
 }
 
 // applyJournaled is [Writer.Apply] with a write to the record of promotions, which may be nil.
-func (w *Writer) applyJournaled(c *endpoint.Call, reason string, changes []odb.Change, write *odb.JournalWrite) (api.Applied, error) {
+func (w *Writer) applyJournaled(c *endpoint.Call, reason string, changes []odb.Change, write *odb.JournalWrite) (revisionapi.Applied, error) {
 	rev, err := w.commitJournaled(c, reason, changes, write)
 	if err != nil {
-		return api.Applied{}, err
+		return revisionapi.Applied{}, err
 	}
-	out := api.Applied{Revision: rev.Revision, Running: w.Await(c, rev.Revision)}
-	var warnings []api.FieldWarning
+	out := revisionapi.Applied{Revision: rev.Revision, Running: w.Await(c, rev.Revision)}
+	var warnings []revisionapi.FieldWarning
 	for _, e := range rev.Changes {
 		out.Changes = append(out.Changes, ChangeOf(e))
 		warnings = append(warnings, w.Warnings.Definition(e.Kind, e.Name, e.After, w.Env.Running())...)
@@ -90,7 +92,7 @@ func (w *Writer) commitJournaled(c *endpoint.Call, reason string, changes []odb.
 		c.Notes.Subject = rev.Changes[0].Kind + "/" + rev.Changes[0].Name
 	}
 	c.Audit(api.TextConfigChanged, "revision", rev.Revision, api.TextChangeCount, len(rev.Changes), "first", rev.Changes[0].Kind+"/"+rev.Changes[0].Name, "reason", reason)
-	w.Events.Publish(api.Event{Type: events.Revision, Revision: rev.Revision, Actor: c.Caller.Account, Text: reason})
+	w.Events.Publish(statusapi.Event{Type: events.Revision, Revision: rev.Revision, Actor: c.Caller.Account, Text: reason})
 	return rev, nil
 }
 
@@ -150,8 +152,8 @@ func (w *Writer) ProblemsOf(defs ...odb.Definition) []odb.Problem {
 }
 
 // Unchanged returns the response to a write that changes nothing.
-func (w *Writer) Unchanged(snap *odb.Snapshot) api.Applied {
-	return api.Applied{Revision: snap.Revision(), Changes: []api.Change{}, Running: w.Runs(snap.Revision())}
+func (w *Writer) Unchanged(snap *odb.Snapshot) revisionapi.Applied {
+	return revisionapi.Applied{Revision: snap.Revision(), Changes: []revisionapi.Change{}, Running: w.Runs(snap.Revision())}
 }
 
 // checkConsumers rejects changes after which waiting messages have no consumer.

@@ -5,6 +5,8 @@ import (
 	"strconv"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,8 +20,8 @@ func ChangedBy(rev odb.Revision) []odb.Definition {
 }
 
 // ChangeOf shows a logged change field by field.
-func ChangeOf(e odb.LogEntry) api.Change {
-	out := api.Change{Op: e.Op, Kind: e.Kind, Name: e.Name, Diff: diff(e.Before, e.After)}
+func ChangeOf(e odb.LogEntry) revisionapi.Change {
+	out := revisionapi.Change{Op: e.Op, Kind: e.Kind, Name: e.Name, Diff: diff(e.Before, e.After)}
 	if e.Op == odb.Rename {
 		out.Name, out.NewName = e.OldName, e.Name
 	}
@@ -34,10 +36,10 @@ func diff(before, after json.RawMessage) []odb.FieldDiff {
 }
 
 // ChangesOf converts planned changes for a response.
-func ChangesOf(planned []odb.PlannedChange) []api.Change {
-	out := make([]api.Change, len(planned))
+func ChangesOf(planned []odb.PlannedChange) []revisionapi.Change {
+	out := make([]revisionapi.Change, len(planned))
 	for i, p := range planned {
-		out[i] = api.Change{Op: p.Op, Kind: p.Kind, Name: p.Name, NewName: p.NewName, Diff: p.Diff}
+		out[i] = revisionapi.Change{Op: p.Op, Kind: p.Kind, Name: p.Name, NewName: p.NewName, Diff: p.Diff}
 		if p.Diff == nil {
 			out[i].Diff = []odb.FieldDiff{}
 		}
@@ -46,16 +48,16 @@ func ChangesOf(planned []odb.PlannedChange) []api.Change {
 }
 
 // RevisionOf converts a revision for a response. only selects its changes; nil selects all.
-func RevisionOf(r odb.Revision, withDiff bool, only func(odb.LogEntry) bool) api.Revision {
-	out := api.Revision{
+func RevisionOf(r odb.Revision, withDiff bool, only func(odb.LogEntry) bool) revisionapi.Revision {
+	out := revisionapi.Revision{
 		Revision: r.Revision, At: r.At, Actor: r.Actor.Name, Source: r.Actor.Source, Addr: r.Actor.Addr,
-		Reason: r.Reason, Changes: []api.LoggedChange{},
+		Reason: r.Reason, Changes: []revisionapi.LoggedChange{},
 	}
 	for _, e := range r.Changes {
 		if only != nil && !only(e) {
 			continue
 		}
-		change := api.LoggedChange{Op: e.Op, Kind: e.Kind, Name: e.Name, OldName: e.OldName, Version: e.Version}
+		change := revisionapi.LoggedChange{Op: e.Op, Kind: e.Kind, Name: e.Name, OldName: e.OldName, Version: e.Version}
 		if withDiff {
 			change.Diff = diff(e.Before, e.After)
 		}
@@ -65,7 +67,7 @@ func RevisionOf(r odb.Revision, withDiff bool, only func(odb.LogEntry) bool) api
 }
 
 // NoticeTexts returns the messages of notices.
-func NoticeTexts(notices []api.MergeNotice) (texts []string) {
+func NoticeTexts(notices []promotionapi.MergeNotice) (texts []string) {
 	for _, n := range notices {
 		texts = append(texts, n.Message)
 	}

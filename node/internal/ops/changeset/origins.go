@@ -8,6 +8,10 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -19,20 +23,20 @@ type Promotion struct {
 	Snap    *odb.Snapshot // what both were planned against
 	Journal project.Journal
 	Changes []odb.Change
-	Origins merge.Origins      // nil leaves them unchanged
-	Source  *api.ProjectSource // nil for a rollback or revert
-	Request string             // see [merge.Origin.Request]
+	Origins merge.Origins             // nil leaves them unchanged
+	Source  *projectapi.ProjectSource // nil for a rollback or revert
+	Request string                    // see [merge.Origin.Request]
 }
 
 // Promote commits a promotion. Without changes, it stores only the origins.
-func (w *Writer) Promote(c *endpoint.Call, reason string, p Promotion) (api.Applied, error) {
+func (w *Writer) Promote(c *endpoint.Call, reason string, p Promotion) (revisionapi.Applied, error) {
 	write, err := w.journalWrite(c, reason, p)
 	if err == nil && len(p.Changes) > 0 {
 		return w.applyJournaled(c, reason, p.Changes, write)
 	}
 	if write != nil {
 		if _, err = w.Origins.ApplyJournaled(c.Context(), odb.ChangeSet{}, *write); err == nil {
-			w.Events.Publish(api.Event{Type: events.Promotion, Revision: p.Snap.Revision(), Actor: c.Caller.Account, Text: "the record of promotions was updated"})
+			w.Events.Publish(statusapi.Event{Type: events.Promotion, Revision: p.Snap.Revision(), Actor: c.Caller.Account, Text: "the record of promotions was updated"})
 		}
 	}
 	return w.Unchanged(p.Snap), err
@@ -43,7 +47,7 @@ func (w *Writer) journalWrite(c *endpoint.Call, reason string, p Promotion) (*od
 		return nil, nil
 	}
 	if p.Source != nil {
-		applied := api.Attribution{At: w.Env.Now().UTC(), Actor: c.Actor().Name, Reason: reason}
+		applied := promotionapi.Attribution{At: w.Env.Now().UTC(), Actor: c.Actor().Name, Reason: reason}
 		if len(p.Changes) > 0 {
 			applied.Revision = p.Snap.Revision() + 1
 		}

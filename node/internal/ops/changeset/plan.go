@@ -13,6 +13,9 @@ import (
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
@@ -46,7 +49,7 @@ func CheckPlanned(snap *odb.Snapshot, revision int64) error {
 
 // ParseFiles returns the documents of each file with the pinned settings that they omit, or the
 // validation errors of all files. packages is the number of packages in the same request.
-func (w *Writer) ParseFiles(c *endpoint.Call, files []api.Document, packages int) (byFile [][]odb.Document, err error) {
+func (w *Writer) ParseFiles(c *endpoint.Call, files []projectapi.Document, packages int) (byFile [][]odb.Document, err error) {
 	if len(files) > maxFiles {
 		return nil, endpoint.Reject(http.StatusRequestEntityTooLarge, api.CodeTooLarge, "got %d files; at most %d are allowed", len(files), maxFiles)
 	}
@@ -86,7 +89,7 @@ func (w *Writer) ParseFiles(c *endpoint.Call, files []api.Document, packages int
 }
 
 // PlanFiles plans files without packages.
-func (w *Writer) PlanFiles(c *endpoint.Call, snap *odb.Snapshot, files []api.Document, prune bool) ([]odb.PlannedChange, []api.FieldWarning, error) {
+func (w *Writer) PlanFiles(c *endpoint.Call, snap *odb.Snapshot, files []projectapi.Document, prune bool) ([]odb.PlannedChange, []revisionapi.FieldWarning, error) {
 	parsed, err := w.ParseFiles(c, files, 0)
 	if err != nil {
 		return nil, nil, err
@@ -114,12 +117,12 @@ type Plan struct {
 	Warnings []string // about the specs
 	Harms    []string // warnings about what the cluster loses
 	Input    merge.Input
-	Fields   []api.FieldWarning // warnings with their fields
+	Fields   []revisionapi.FieldWarning // warnings with their fields
 }
 
 // PlanWithCode plans documents with compiled packages, and makes every check of the commit that
 // needs no write.
-func (w *Writer) PlanWithCode(c *endpoint.Call, snap *odb.Snapshot, in api.PlanRequest, code deployplan.Code) (p Plan, err error) {
+func (w *Writer) PlanWithCode(c *endpoint.Call, snap *odb.Snapshot, in projectapi.PlanRequest, code deployplan.Code) (p Plan, err error) {
 	parsed, err := w.ParseFiles(c, in.Documents, len(code))
 	if err != nil {
 		return p, err
@@ -153,7 +156,7 @@ func (w *Writer) replacementWarnings(c *endpoint.Call, in merge.Input, planned [
 	}
 	in.Origins = journal.At(in.Target.Revision())
 	result, _ := merge.Merge(in) //nolint:errcheck // nothing is compiled
-	duplicates := slices.DeleteFunc(result.Errors, func(e api.MergeNotice) bool { return e.Code != merge.CodeDuplicateID })
+	duplicates := slices.DeleteFunc(result.Errors, func(e promotionapi.MergeNotice) bool { return e.Code != merge.CodeDuplicateID })
 	if len(duplicates) > 0 { // the merge stopped before it compared anything
 		in.Source.Definitions, in.Source.LastDeletion = nil, 0
 		result, _ = merge.Merge(in) //nolint:errcheck // nothing is compiled
@@ -163,7 +166,7 @@ func (w *Writer) replacementWarnings(c *endpoint.Call, in merge.Input, planned [
 }
 
 // SplitLocal separates the parsed documents of a project from those of the named files.
-func SplitLocal(files []api.Document, parsed [][]odb.Document, names []string) (own, local []odb.Document) {
+func SplitLocal(files []projectapi.Document, parsed [][]odb.Document, names []string) (own, local []odb.Document) {
 	for i, docs := range parsed {
 		if slices.Contains(names, files[i].Name) {
 			local = append(local, docs...)

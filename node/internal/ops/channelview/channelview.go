@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/traffic/channel"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 const (
@@ -36,12 +37,12 @@ func (v View) Handle(mux *http.ServeMux) {
 }
 
 // LastMessages returns when each channel last received a message, on any responding node.
-func (v View) LastMessages(ctx context.Context) api.LastMessages {
+func (v View) LastMessages(ctx context.Context) channelapi.LastMessages {
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
 	defer cancel()
 	own := func(ctx context.Context) (map[string]time.Time, error) { return v.ownLastMessages(ctx), nil }
 	replies := peer.AskAll(ctx, v.Nodes, lastPath, nil, own)
-	out := api.LastMessages{Channels: map[string]time.Time{}, Coverage: api.Coverage{Of: len(replies), Missing: []string{}}}
+	out := channelapi.LastMessages{Channels: map[string]time.Time{}, Coverage: api.Coverage{Of: len(replies), Missing: []string{}}}
 	for _, r := range replies {
 		if r.Err != nil {
 			out.Coverage.Missing = append(out.Coverage.Missing, r.Node.Name)

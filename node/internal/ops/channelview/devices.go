@@ -7,11 +7,11 @@ import (
 	"regexp"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/connector/modbus"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/deviceapi"
 )
 
 const (
@@ -20,12 +20,12 @@ const (
 )
 
 type registerRequest struct {
-	Connection string            `json:"connection"`
-	Query      api.RegisterQuery `json:"query"`
+	Connection string                  `json:"connection"`
+	Query      deviceapi.RegisterQuery `json:"query"`
 }
 
 // ReadRegisters returns what a channel on the node q.Node would read.
-func (v View) ReadRegisters(ctx context.Context, connection string, q api.RegisterQuery) (api.RegisterValues, error) {
+func (v View) ReadRegisters(ctx context.Context, connection string, q deviceapi.RegisterQuery) (deviceapi.RegisterValues, error) {
 	return onNode(ctx, nodeRoute{v.Nodes, q.Node, registersPath}, registerRequest{connection, q}, v.ownRegisters)
 }
 
@@ -63,8 +63,8 @@ var (
 	wideNumber = regexp.MustCompile(`^(\w+:\d+:[a-z]+(?:32|64))(?::\w+)?$`)
 )
 
-func (v View) ownRegisters(ctx context.Context, in registerRequest) (api.RegisterValues, error) {
-	out := api.RegisterValues{Node: in.Query.Node}
+func (v View) ownRegisters(ctx context.Context, in registerRequest) (deviceapi.RegisterValues, error) {
+	out := deviceapi.RegisterValues{Node: in.Query.Node}
 	var specs []string
 	for _, r := range in.Query.Registers {
 		specs = append(specs, r.Register)
@@ -95,8 +95,8 @@ func (v View) ownRegisters(ctx context.Context, in registerRequest) (api.Registe
 	return out, nil
 }
 
-func convert(r api.Register, live modbus.LiveValue) api.RegisterValue {
-	out := api.RegisterValue{Name: r.Name, Words: live.Words, Raw: live.Value}
+func convert(r deviceapi.Register, live modbus.LiveValue) deviceapi.RegisterValue {
+	out := deviceapi.RegisterValue{Name: r.Name, Words: live.Words, Raw: live.Value}
 	var value any
 	markers, err := readings.ParseMarkers(strings.Fields(r.Missing))
 	if err == nil {

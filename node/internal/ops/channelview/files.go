@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/traffic/consumer"
@@ -16,11 +16,11 @@ import (
 
 // Files lists the unfinished files of a channel on all nodes. A node that cannot list them is named
 // in the result's errors.
-func (v View) Files(ctx context.Context, q connector.FileQuery) api.ChannelFiles {
+func (v View) Files(ctx context.Context, q connector.FileQuery) base.ChannelFiles {
 	ctx, cancel := context.WithTimeout(ctx, consumer.ListTimeout+10*time.Second)
 	defer cancel()
-	own := func(ctx context.Context) (*api.ChannelFiles, error) { return v.ownFiles(ctx, q) }
-	var out api.ChannelFiles
+	own := func(ctx context.Context) (*base.ChannelFiles, error) { return v.ownFiles(ctx, q) }
+	var out base.ChannelFiles
 	var processing, waiting, failed []nodeList
 	for _, r := range peer.AskAll(ctx, v.Nodes, filesPath, q, own) {
 		switch node := r.Node.Name; {
@@ -41,16 +41,16 @@ func (v View) Files(ctx context.Context, q connector.FileQuery) api.ChannelFiles
 	if len(waiting) == 0 && len(out.Errors) == 0 {
 		out.Errors = []string{fmt.Sprintf("no node is consuming channel %s; signalbox consumers shows why", q.Channel)}
 	}
-	oldest := func(x, y api.ChannelFile) int {
+	oldest := func(x, y base.ChannelFile) int {
 		return cmp.Or(x.Modified.Compare(y.Modified), cmp.Compare(x.Name, y.Name))
 	}
 	out.Processing, out.Waiting = merge(processing, q.Limit, oldest), merge(waiting, q.Limit, oldest)
-	out.Failed = merge(failed, q.Limit, func(x, y api.ChannelFile) int { return y.Failed.Compare(x.Failed) })
+	out.Failed = merge(failed, q.Limit, func(x, y base.ChannelFile) int { return y.Failed.Compare(x.Failed) })
 	return out
 }
 
 // ownFiles returns nil if this node is on standby.
-func (v View) ownFiles(ctx context.Context, q connector.FileQuery) (*api.ChannelFiles, error) {
+func (v View) ownFiles(ctx context.Context, q connector.FileQuery) (*base.ChannelFiles, error) {
 	files, err := v.Consumers.Files(ctx, q)
 	if errors.Is(err, connector.ErrStandby) {
 		return nil, nil
@@ -63,17 +63,17 @@ func (v View) ownFiles(ctx context.Context, q connector.FileQuery) (*api.Channel
 
 type nodeList struct {
 	node string
-	api.FileList
+	base.FileList
 }
 
 // merge combines the lists of several nodes. Nodes that report the same file share a folder, so
 // their totals count once.
-func merge(lists []nodeList, limit int, order func(x, y api.ChannelFile) int) api.FileList {
+func merge(lists []nodeList, limit int, order func(x, y base.ChannelFile) int) base.FileList {
 	type identity struct {
 		name, node, cid string
 		size, modified  int64
 	}
-	out, index := api.FileList{Items: []api.ChannelFile{}}, map[identity]int{}
+	out, index := base.FileList{Items: []base.ChannelFile{}}, map[identity]int{}
 	for _, list := range lists {
 		shared := false
 		for _, f := range list.Items {

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"signalbox.internal/lb"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 // Balancing is what the balancer of a node tells.
@@ -18,9 +18,9 @@ type Balancing interface {
 
 // balancing is how one node spreads requests.
 type balancing struct {
-	Backends []api.Backend    `json:"backends"`
-	Queued   int64            `json:"queued"`
-	Refused  map[string]int64 `json:"refused"`
+	Backends []nodeapi.Backend `json:"backends"`
+	Queued   int64             `json:"queued"`
+	Refused  map[string]int64  `json:"refused"`
 }
 
 func (c *Cluster) ownBalancing(context.Context) balancing {
@@ -32,12 +32,12 @@ func (c *Cluster) ownBalancing(context.Context) balancing {
 	return out
 }
 
-func (c *Cluster) backendOf(f lb.Figures) api.Backend {
+func (c *Cluster) backendOf(f lb.Figures) nodeapi.Backend {
 	name := f.Name
 	if f.Local {
 		name = c.cfg.Self.Name
 	}
-	return api.Backend{
+	return nodeapi.Backend{
 		Name: name, By: c.cfg.Self.Name, State: string(f.State), Since: f.Since, Why: f.Why, Weight: f.Weight, InFlight: f.InFlight,
 		Requests: f.Requests, PerSecond: f.PerSecond, Errors: f.Errors, Retries: f.Retries, Ejections: f.Ejections,
 		P50MS: milliseconds(f.P50), P95MS: milliseconds(f.P95), P99MS: milliseconds(f.P99),
@@ -46,9 +46,9 @@ func (c *Cluster) backendOf(f lb.Figures) api.Backend {
 }
 
 // Balancer tells how requests are spread over the nodes.
-func (c *Cluster) Balancer(ctx context.Context) api.Balancer {
+func (c *Cluster) Balancer(ctx context.Context) nodeapi.Balancer {
 	all, coverage := gather(ctx, c.cfg.Nodes, "/balancer", c.ownBalancing)
-	out := api.Balancer{Nodes: []api.Backend{}, Views: []api.Backend{}, Refused: map[string]int64{}, Coverage: coverage}
+	out := nodeapi.Balancer{Nodes: []nodeapi.Backend{}, Views: []nodeapi.Backend{}, Refused: map[string]int64{}, Coverage: coverage}
 	for _, one := range all {
 		out.Queued += one.Queued
 		for code, n := range one.Refused {
@@ -58,7 +58,7 @@ func (c *Cluster) Balancer(ctx context.Context) api.Balancer {
 		}
 		out.Views = append(out.Views, one.Backends...)
 	}
-	slices.SortStableFunc(out.Views, func(a, b api.Backend) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.By, b.By)) })
+	slices.SortStableFunc(out.Views, func(a, b nodeapi.Backend) int { return cmp.Or(cmp.Compare(a.Name, b.Name), cmp.Compare(a.By, b.By)) })
 	for rest := out.Views; len(rest) > 0; {
 		n := 1
 		for n < len(rest) && rest[n].Name == rest[0].Name {
@@ -72,9 +72,9 @@ func (c *Cluster) Balancer(ctx context.Context) api.Balancer {
 
 // together makes one of what several nodes see of a node. It knows best how it is and what
 // it has done, the others whether it answers them.
-func together(views []api.Backend) api.Backend {
-	own := slices.IndexFunc(views, func(v api.Backend) bool { return v.By == v.Name })
-	out := api.Backend{Name: views[0].Name, State: views[0].State, Since: views[0].Since, Weight: views[0].Weight}
+func together(views []nodeapi.Backend) nodeapi.Backend {
+	own := slices.IndexFunc(views, func(v nodeapi.Backend) bool { return v.By == v.Name })
+	out := nodeapi.Backend{Name: views[0].Name, State: views[0].State, Since: views[0].Since, Weight: views[0].Weight}
 	if own >= 0 {
 		out = views[own]
 		out.By = ""
@@ -103,14 +103,14 @@ func together(views []api.Backend) api.Backend {
 }
 
 // whyOf returns why a node gets fewer requests, and who says so where not all others do.
-func whyOf(views []api.Backend) string {
-	others := slices.DeleteFunc(slices.Clone(views), func(v api.Backend) bool { return v.By == v.Name })
-	first := slices.IndexFunc(others, func(v api.Backend) bool { return v.Why != "" })
+func whyOf(views []nodeapi.Backend) string {
+	others := slices.DeleteFunc(slices.Clone(views), func(v nodeapi.Backend) bool { return v.By == v.Name })
+	first := slices.IndexFunc(others, func(v nodeapi.Backend) bool { return v.Why != "" })
 	if first < 0 {
 		return ""
 	}
 	one := others[first]
-	if slices.ContainsFunc(others, func(v api.Backend) bool { return v.Why != one.Why }) {
+	if slices.ContainsFunc(others, func(v nodeapi.Backend) bool { return v.Why != one.Why }) {
 		return one.By + ": " + one.Why
 	}
 	return one.Why

@@ -5,7 +5,7 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -14,14 +14,14 @@ import (
 const revisionWait = 5 * time.Second
 
 type browseQuery struct {
-	api.BrowseRequest
+	base.BrowseRequest
 	Connection string `json:"connection"`
 	Revision   int64  `json:"revision"`
 }
 
 // Browse lists children in a connection's address space from the node that q names. An error
 // concerns that node; a failure of the remote system is part of the result.
-func (c *Cluster) Browse(ctx context.Context, connection string, revision int64, q api.BrowseRequest) (page api.BrowseResult, err error) {
+func (c *Cluster) Browse(ctx context.Context, connection string, revision int64, q base.BrowseRequest) (page base.BrowseResult, err error) {
 	const op = "browse from node"
 	v, err := c.find(op, cmp.Or(q.Node, c.cfg.Self.Name))
 	if err != nil {
@@ -37,10 +37,10 @@ func (c *Cluster) Browse(ctx context.Context, connection string, revision int64,
 	return page, nil
 }
 
-func (c *Cluster) browseLocally(ctx context.Context, q browseQuery) (api.BrowseResult, error) {
+func (c *Cluster) browseLocally(ctx context.Context, q browseQuery) (base.BrowseResult, error) {
 	for end := time.Now().Add(revisionWait); c.cfg.Condition().Revision < q.Revision && time.Now().Before(end); {
 		if !backoff.Sleep(ctx, 50*time.Millisecond) {
-			return api.BrowseResult{}, ctx.Err()
+			return base.BrowseResult{}, ctx.Err()
 		}
 	}
 	return c.cfg.Outgoings.Browse(ctx, q.Connection, q.BrowseRequest), nil

@@ -7,17 +7,18 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/certificates"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 // Certificates tells what the authority's and the nodes' certificates say: each node is
 // asked for its own.
-func (c *Cluster) Certificates(ctx context.Context) api.Certificates {
+func (c *Cluster) Certificates(ctx context.Context) nodeapi.Certificates {
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
 	defer cancel()
-	out := api.Certificates{Authority: describeCertificate(c.cfg.Authority())}
+	out := nodeapi.Certificates{Authority: describeCertificate(c.cfg.Authority())}
 	own := func(ctx context.Context) (nodeCertificates, error) { return c.ownCertificates(ctx), nil }
 	replies := peer.AskAll(ctx, c.cfg.Nodes, "/certificates", nil, own)
 	out.Configured = mergeConfigured(replies)
@@ -25,7 +26,7 @@ func (c *Cluster) Certificates(ctx context.Context) api.Certificates {
 		cert := r.Answer.NodeCertificate
 		cert.Node = r.Node.Name
 		if r.Err != nil {
-			cert = api.NodeCertificate{Node: r.Node.Name, Error: r.Err.Error()}
+			cert = nodeapi.NodeCertificate{Node: r.Node.Name, Error: r.Err.Error()}
 		}
 		out.Nodes = append(out.Nodes, cert)
 	}
@@ -34,12 +35,12 @@ func (c *Cluster) Certificates(ctx context.Context) api.Certificates {
 
 // nodeCertificates is one node's response.
 type nodeCertificates struct {
-	api.NodeCertificate
-	Configured []api.ConfiguredCertificate `json:"configured"` // never nil, which the previous release takes for no report
+	nodeapi.NodeCertificate
+	Configured []base.ConfiguredCertificate `json:"configured"` // never nil, which the previous release takes for no report
 }
 
 // mergeConfigured lists each certificate once, with its nodes unless all have it.
-func mergeConfigured(replies []peer.Reply[nodeCertificates]) (all []api.ConfiguredCertificate) {
+func mergeConfigured(replies []peer.Reply[nodeCertificates]) (all []base.ConfiguredCertificate) {
 	reporting := 0
 	for _, r := range replies {
 		if r.Err != nil {
@@ -64,7 +65,7 @@ func mergeConfigured(replies []peer.Reply[nodeCertificates]) (all []api.Configur
 
 // ownCertificates tells what this node shows at its ports.
 func (c *Cluster) ownCertificates(context.Context) nodeCertificates {
-	out := api.NodeCertificate{Node: c.cfg.Self.Name}
+	out := nodeapi.NodeCertificate{Node: c.cfg.Self.Name}
 	if control := c.cfg.Control(); control != nil {
 		shown := describeCertificate(control.Leaf)
 		renews := shown.Until.Add(-cluster.RenewBefore())
@@ -79,11 +80,11 @@ func (c *Cluster) ownCertificates(context.Context) nodeCertificates {
 	if len(out.Serves) > 0 {
 		out.Traffic = &out.Serves[0]
 	}
-	return nodeCertificates{out, append([]api.ConfiguredCertificate{}, c.cfg.Configured()...)}
+	return nodeCertificates{out, append([]base.ConfiguredCertificate{}, c.cfg.Configured()...)}
 }
 
-func describeCertificate(cert *x509.Certificate) api.Certificate {
-	out := api.Certificate{
+func describeCertificate(cert *x509.Certificate) nodeapi.Certificate {
+	out := nodeapi.Certificate{
 		Subject: cert.Subject.String(), Issuer: cert.Issuer.String(), Serial: cert.SerialNumber.Text(16),
 		SHA256: cluster.Fingerprint(cert), From: cert.NotBefore.UTC(), Until: cert.NotAfter.UTC(), Hosts: cert.DNSNames,
 	}

@@ -5,41 +5,41 @@ import (
 	"errors"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb"
 )
 
 // Rotate gives a node, by name or id, something else to do and returns how it is.
-func (c *Cluster) Rotate(ctx context.Context, name string, to odb.Rotation) (api.Node, error) {
+func (c *Cluster) Rotate(ctx context.Context, name string, to odb.Rotation) (nodeapi.Node, error) {
 	const op = "set rotation"
 	v, err := c.find(op, name)
 	if err != nil {
-		return api.Node{}, err
+		return nodeapi.Node{}, err
 	}
 	if err := c.SetRotation(ctx, v.ID, to); err != nil {
-		return api.Node{}, err
+		return nodeapi.Node{}, err
 	}
 	return c.changed(ctx, op, v)
 }
 
 // Weigh gives a node, by name or id, another share of the requests and returns how it is.
-func (c *Cluster) Weigh(ctx context.Context, name string, weight int) (api.Node, error) {
+func (c *Cluster) Weigh(ctx context.Context, name string, weight int) (nodeapi.Node, error) {
 	const op = "set weight"
 	v, err := c.find(op, name)
 	if err != nil {
-		return api.Node{}, err
+		return nodeapi.Node{}, err
 	}
 	if err := c.cfg.Store.SetWeight(ctx, v.ID, weight); err != nil {
-		return api.Node{}, err
+		return nodeapi.Node{}, err
 	}
 	c.refreshAll(ctx)
 	return c.changed(ctx, op, v)
 }
 
 // changed returns how a node is after a change.
-func (c *Cluster) changed(ctx context.Context, op string, v member.View) (api.Node, error) {
+func (c *Cluster) changed(ctx context.Context, op string, v member.View) (nodeapi.Node, error) {
 	n, ok := c.one(ctx, v.ID)
 	if !ok {
 		return n, odb.Errorf(odb.NotFound, op, v.Name, "it is no longer a member")
@@ -48,13 +48,13 @@ func (c *Cluster) changed(ctx context.Context, op string, v member.View) (api.No
 }
 
 // one returns a node as it says that it is; false when it is no member any more.
-func (c *Cluster) one(ctx context.Context, id string) (api.Node, bool) {
+func (c *Cluster) one(ctx context.Context, id string) (nodeapi.Node, bool) {
 	for _, n := range c.Nodes(ctx) {
 		if n.ID == id {
 			return n, true
 		}
 	}
-	return api.Node{}, false
+	return nodeapi.Node{}, false
 }
 
 // SetRotation gives a node, by id, another rotation and has all nodes hear of it.
@@ -131,15 +131,15 @@ func (c *Cluster) RestartProcess(ctx context.Context, id string, started time.Ti
 
 // Restart has a node end gracefully so that what supervises it starts it again, and
 // returns how it was before. Conflict when nothing would start it again.
-func (c *Cluster) Restart(ctx context.Context, name string) (api.Node, error) {
+func (c *Cluster) Restart(ctx context.Context, name string) (nodeapi.Node, error) {
 	const op = "restart node"
 	v, err := c.find(op, name)
 	if err != nil {
-		return api.Node{}, err
+		return nodeapi.Node{}, err
 	}
 	before, _ := c.one(ctx, v.ID)
 	if before.Started.IsZero() {
-		return api.Node{}, odb.Errorf(odb.Conflict, op, v.Name, "it does not respond, so it cannot be restarted")
+		return nodeapi.Node{}, odb.Errorf(odb.Conflict, op, v.Name, "it does not respond, so it cannot be restarted")
 	}
 	if v.Local {
 		err = c.cfg.Restart()
@@ -150,7 +150,7 @@ func (c *Cluster) Restart(ctx context.Context, name string) (api.Node, error) {
 		err = errors.New(refusal.Reason)
 	}
 	if err != nil {
-		return api.Node{}, odb.Errorf(odb.Conflict, op, v.Name, "%w", err)
+		return nodeapi.Node{}, odb.Errorf(odb.Conflict, op, v.Name, "%w", err)
 	}
 	return before, nil
 }

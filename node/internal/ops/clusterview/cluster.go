@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
@@ -19,6 +18,10 @@ import (
 	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/internal/telemetry/timeseries"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -38,7 +41,7 @@ type Condition struct {
 	InFlight int64
 	Problems []odb.Problem
 	ODB      error // why the ODB is away from it; nil: it is not
-	Files    []api.FileProgress
+	Files    []channelapi.FileProgress
 	Work     *base.RunningWork
 }
 
@@ -53,11 +56,11 @@ type Store interface {
 
 // Outgoings are the outgoing connections of this node.
 type Outgoings interface {
-	Browse(ctx context.Context, name string, q api.BrowseRequest) api.BrowseResult
+	Browse(ctx context.Context, name string, q base.BrowseRequest) base.BrowseResult
 	Health() []outgoing.Health
 	Ping(ctx context.Context, name string) (outgoing.Health, error)
 	SkipLoginDelay(name string)
-	Test(ctx context.Context, name string, spec *odb.OutgoingSpec) api.ConnectionTest
+	Test(ctx context.Context, name string, spec *odb.OutgoingSpec) connectionapi.ConnectionTest
 }
 
 // Config is what is shown, and what it takes to change it.
@@ -71,21 +74,21 @@ type Config struct {
 	Authority  func() *x509.Certificate
 	Control    func() *tls.Certificate      // of the control port
 	Traffic    func() []certificates.Served // of the traffic port, the default first
-	Configured func() []api.ConfiguredCertificate
+	Configured func() []base.ConfiguredCertificate
 	Store      Store
 	ODB        ODB
 	Recorder   *stats.Recorder
 	Figures    *timeseries.Archive
 	Outgoings  Outgoings
-	Consumers  func() []api.ChannelStatus // of this node
+	Consumers  func() []channelapi.ChannelStatus // of this node
 	Balancer   Balancing
 	Requests   *accesslog.Log
 	Leader     func() (node string, term int64) // of the scheduler; the name is empty when there is none
 	LastTick   func(context.Context) time.Time  // when the leader last looked for jobs that are due; zero: not known
 	Restart    func() error                     // has this node end gracefully, to be started again
 	Rotated    func()                           // is told that this node may have another rotation
-	Redis      func() *api.Part                 // how it is for this node
-	Floating   func() *api.Floating             // the floating address as this node knows it; nil: its settings name none
+	Redis      func() *statusapi.Part           // how it is for this node
+	Floating   func() *nodeapi.Floating         // the floating address as this node knows it; nil: its settings name none
 	Dir        string                           // the data directory
 	Memory     int64                            // bytes that the process may use; 0 if unknown
 	Log        *slog.Logger

@@ -6,16 +6,17 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
 // Connections tells how the outgoing connections are, of this node or of all together.
-func (c *Cluster) Connections(ctx context.Context, all bool) []api.Connection {
+func (c *Cluster) Connections(ctx context.Context, all bool) []connectionapi.Connection {
 	if all {
 		return c.allConnections(ctx)
 	}
@@ -23,13 +24,13 @@ func (c *Cluster) Connections(ctx context.Context, all bool) []api.Connection {
 }
 
 // ownPing is [Cluster.Ping] from this node.
-func (c *Cluster) ownPing(ctx context.Context, name string) (api.Ping, error) {
+func (c *Cluster) ownPing(ctx context.Context, name string) (connectionapi.Ping, error) {
 	start := time.Now()
 	h, err := c.cfg.Outgoings.Ping(ctx, name)
 	c.figures.connections.drop()
-	p := api.Ping{Name: name, OK: err == nil, State: string(h.State), TookMS: milliseconds(time.Since(start))}
+	p := connectionapi.Ping{Name: name, OK: err == nil, State: string(h.State), TookMS: milliseconds(time.Since(start))}
 	if err == nil && h.Rejected != "" {
-		p.OK, p.Error = false, api.ConditionCredentialsRejected+": "+h.Rejected
+		p.OK, p.Error = false, healthapi.ConditionCredentialsRejected+": "+h.Rejected
 		p.Cause = base.NewCause(base.CauseCredentialsRejected)
 		return p, nil
 	}
@@ -51,10 +52,10 @@ func (c *Cluster) skipLoginDelay(_ context.Context, name string) (struct{}, erro
 	return struct{}{}, nil
 }
 
-func (c *Cluster) ownConnections() []api.Connection {
-	var out []api.Connection
+func (c *Cluster) ownConnections() []connectionapi.Connection {
+	var out []connectionapi.Connection
 	for _, h := range c.cfg.Outgoings.Health() {
-		out = append(out, api.Connection{
+		out = append(out, connectionapi.Connection{
 			Name: h.Name, Type: h.Type, Enabled: h.Enabled, State: string(h.State), Since: h.Since, Error: h.LastError, ErrorAt: h.LastErrorAt, ThrottledUntil: h.ThrottledUntil,
 			Cause: h.Cause,
 		})
@@ -64,8 +65,8 @@ func (c *Cluster) ownConnections() []api.Connection {
 
 // connectionsOf is how the outgoing connections are for one node.
 type connectionsOf struct {
-	Node string           `json:"node"`
-	All  []api.Connection `json:"all"`
+	Node string                     `json:"node"`
+	All  []connectionapi.Connection `json:"all"`
 }
 
 func (c *Cluster) namedConnections(context.Context) connectionsOf {
@@ -73,8 +74,8 @@ func (c *Cluster) namedConnections(context.Context) connectionsOf {
 }
 
 // allConnections tells how they are for all nodes that answer, together.
-func (c *Cluster) allConnections(ctx context.Context) []api.Connection {
-	return c.figures.connections.get(func() []api.Connection {
+func (c *Cluster) allConnections(ctx context.Context) []connectionapi.Connection {
+	return c.figures.connections.get(func() []connectionapi.Connection {
 		got, _ := gather(ctx, c.cfg.Nodes, "/connections", c.namedConnections)
 		return mergeConnections(got)
 	})
@@ -82,9 +83,9 @@ func (c *Cluster) allConnections(ctx context.Context) []api.Connection {
 
 // mergeConnections makes one of each name, in order of names. The worst state counts:
 // a far side that one node cannot reach is down, however many others reach it.
-func mergeConnections(nodes []connectionsOf) []api.Connection {
+func mergeConnections(nodes []connectionsOf) []connectionapi.Connection {
 	fromGoodToBad := []string{string(outgoing.Unknown), string(outgoing.Up), string(outgoing.Down)}
-	byName := map[string]api.Connection{}
+	byName := map[string]connectionapi.Connection{}
 	for _, node := range nodes {
 		for _, conn := range node.All {
 			if isDown(conn) {
@@ -97,17 +98,17 @@ func mergeConnections(nodes []connectionsOf) []api.Connection {
 			byName[conn.Name] = conn
 		}
 	}
-	out := make([]api.Connection, 0, len(byName))
+	out := make([]connectionapi.Connection, 0, len(byName))
 	for _, conn := range byName {
 		slices.Sort(conn.DownOn)
 		out = append(out, conn)
 	}
-	slices.SortFunc(out, func(a, b api.Connection) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(out, func(a, b connectionapi.Connection) int { return strings.Compare(a.Name, b.Name) })
 	return out
 }
 
 // mergeTwo takes b when it is worse than a, of equal ones that which began first.
-func mergeTwo(a, b api.Connection, worse int) api.Connection {
+func mergeTwo(a, b connectionapi.Connection, worse int) connectionapi.Connection {
 	downOn := slices.Concat(a.DownOn, b.DownOn)
 	if b.ThrottledUntil.After(a.ThrottledUntil) {
 		a.ThrottledUntil = b.ThrottledUntil
@@ -127,9 +128,9 @@ func mergeTwo(a, b api.Connection, worse int) api.Connection {
 	return a
 }
 
-func isDown(c api.Connection) bool { return c.Enabled && c.State == string(outgoing.Down) }
+func isDown(c connectionapi.Connection) bool { return c.Enabled && c.State == string(outgoing.Down) }
 
 // down returns those whose far side is down.
-func down(all []api.Connection) []api.Connection {
-	return slices.DeleteFunc(slices.Clone(all), func(c api.Connection) bool { return !isDown(c) })
+func down(all []connectionapi.Connection) []connectionapi.Connection {
+	return slices.DeleteFunc(slices.Clone(all), func(c connectionapi.Connection) bool { return !isDown(c) })
 }

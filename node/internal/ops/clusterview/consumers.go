@@ -4,13 +4,13 @@ import (
 	"context"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // Consumers returns the condition of the channels that consume messages, on all responding nodes.
-func (c *Cluster) Consumers(ctx context.Context) api.Consumers {
+func (c *Cluster) Consumers(ctx context.Context) channelapi.Consumers {
 	got, coverage := gather(ctx, c.cfg.Nodes, "/consumers", c.ownConsumers)
 	channels := consumer.Summarize(slices.Concat(got...))
 	for i, sum := range channels {
@@ -19,10 +19,10 @@ func (c *Cluster) Consumers(ctx context.Context) api.Consumers {
 			channels[i].Backlog = nil // unknown, because each node has its own buffer
 		}
 	}
-	return api.Consumers{Channels: channels, Coverage: coverage}
+	return channelapi.Consumers{Channels: channels, Coverage: coverage}
 }
 
-func (c *Cluster) ownConsumers(context.Context) []api.ChannelStatus {
+func (c *Cluster) ownConsumers(context.Context) []channelapi.ChannelStatus {
 	if c.cfg.Consumers == nil {
 		return nil
 	}
@@ -30,9 +30,9 @@ func (c *Cluster) ownConsumers(context.Context) []api.ChannelStatus {
 }
 
 // idleChannels returns the channels that are up on no node.
-func (c *Cluster) idleChannels(ctx context.Context) (idle []api.ChannelStatus) {
+func (c *Cluster) idleChannels(ctx context.Context) (idle []channelapi.ChannelStatus) {
 	for _, channel := range c.Consumers(ctx).Channels {
-		if channel.State != api.ChannelUp {
+		if channel.State != channelapi.ChannelUp {
 			idle = append(idle, channel.ChannelStatus)
 		}
 	}

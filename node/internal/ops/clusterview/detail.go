@@ -4,19 +4,22 @@ import (
 	"context"
 	"runtime"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/timeseriesapi"
 	"signalbox.internal/odb"
 )
 
 // detail is all that a node tells of itself.
 type detail struct {
-	Hello       hello            `json:"hello"`
-	Connections []api.Connection `json:"connections"`
-	Stats       api.Stats        `json:"stats"`
-	Memory      int64            `json:"memory"`
-	Goroutines  int              `json:"goroutines"`
-	Go          string           `json:"go"`
+	Hello       hello                      `json:"hello"`
+	Connections []connectionapi.Connection `json:"connections"`
+	Stats       statusapi.Stats            `json:"stats"`
+	Memory      int64                      `json:"memory"`
+	Goroutines  int                        `json:"goroutines"`
+	Go          string                     `json:"go"`
 }
 
 func (c *Cluster) ownDetail(ctx context.Context) detail {
@@ -29,10 +32,10 @@ func (c *Cluster) ownDetail(ctx context.Context) detail {
 }
 
 // Node asks a node, by name or id, what it tells of itself.
-func (c *Cluster) Node(ctx context.Context, name string) (api.NodeDetail, error) {
+func (c *Cluster) Node(ctx context.Context, name string) (nodeapi.NodeDetail, error) {
 	v, err := c.find("get node", name)
 	if err != nil {
-		return api.NodeDetail{}, err
+		return nodeapi.NodeDetail{}, err
 	}
 	var d detail
 	r := peer.Reply[hello]{Node: v}
@@ -44,9 +47,9 @@ func (c *Cluster) Node(ctx context.Context, name string) (api.NodeDetail, error)
 		r.Err = c.cfg.Nodes.Ask(ctx, v, "/detail", nil, &d)
 	}
 	r.Answer = d.Hello
-	out := api.NodeDetail{
-		Node: c.describe(r), Connections: append([]api.Connection{}, d.Connections...), Services: append([]api.Figures{}, d.Stats.Services...),
-		Channels: append([]api.Figures{}, d.Stats.Channels...), Problems: append([]odb.Problem{}, d.Hello.Problems...),
+	out := nodeapi.NodeDetail{
+		Node: c.describe(r), Connections: append([]connectionapi.Connection{}, d.Connections...), Services: append([]timeseriesapi.Figures{}, d.Stats.Services...),
+		Channels: append([]timeseriesapi.Figures{}, d.Stats.Channels...), Problems: append([]odb.Problem{}, d.Hello.Problems...),
 		MemoryBytes: d.Memory, Goroutines: d.Goroutines, GoVersion: d.Go,
 	}
 	out.Node.SeenBy = seenBy(c.hellos(ctx), v.ID)

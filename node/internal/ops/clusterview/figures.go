@@ -11,6 +11,9 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/timeseriesapi"
 	"signalbox.internal/odb"
 )
 
@@ -24,12 +27,12 @@ const (
 
 // asked is what was asked of all nodes a moment ago.
 type asked struct {
-	requests    cached[*api.Requests]
+	requests    cached[*statusapi.Requests]
 	series      cached[seriesOfAll]
-	connections cached[[]api.Connection]
+	connections cached[[]connectionapi.Connection]
 	lastChange  struct {
 		sync.Mutex
-		known *api.LastChange
+		known *statusapi.LastChange
 	}
 }
 
@@ -107,19 +110,19 @@ func (c *Cluster) ownSeries(context.Context) []stats.Series {
 }
 
 // requests is what the channels of all nodes did in the last minute.
-func (c *Cluster) requests(ctx context.Context) *api.Requests {
-	return c.figures.requests.get(func() *api.Requests {
+func (c *Cluster) requests(ctx context.Context) *statusapi.Requests {
+	return c.figures.requests.get(func() *statusapi.Requests {
 		got, coverage := gather(ctx, c.cfg.Nodes, "/requests", c.ownRequests)
 		var sum stats.Recent
 		for _, one := range got {
 			sum.Add(one)
 		}
-		return &api.Requests{Recent: recentOf(stats.Channel, sum), Coverage: coverage}
+		return &statusapi.Requests{Recent: recentOf(stats.Channel, sum), Coverage: coverage}
 	})
 }
 
 // Stats are the live figures of this node, or of all nodes.
-func (c *Cluster) Stats(ctx context.Context, all bool) api.Stats {
+func (c *Cluster) Stats(ctx context.Context, all bool) statusapi.Stats {
 	if !all {
 		return statsOf(seriesOfAll{c.ownSeries(ctx), api.Coverage{Nodes: 1, Of: 1}})
 	}
@@ -131,7 +134,7 @@ func (c *Cluster) Stats(ctx context.Context, all bool) api.Stats {
 
 // lastChange tells of the newest revision; nil when there is none. It is read once
 // for each revision, because one may hold thousands of changes.
-func (c *Cluster) lastChange(ctx context.Context) (*api.LastChange, error) {
+func (c *Cluster) lastChange(ctx context.Context) (*statusapi.LastChange, error) {
 	revision, err := c.cfg.Store.Revision(ctx)
 	if err != nil || revision == 0 {
 		return nil, err
@@ -147,16 +150,16 @@ func (c *Cluster) lastChange(ctx context.Context) (*api.LastChange, error) {
 		return nil, err
 	}
 	r := newest[0]
-	last.known = &api.LastChange{Revision: r.Revision, At: r.At, By: r.Actor.Name, Reason: r.Reason}
+	last.known = &statusapi.LastChange{Revision: r.Revision, At: r.At, By: r.Actor.Name, Reason: r.Reason}
 	return last.known, nil
 }
 
 // statsOf turns series into the API's figures.
-func statsOf(of seriesOfAll) api.Stats {
+func statsOf(of seriesOfAll) statusapi.Stats {
 	now := time.Now()
-	out := api.Stats{Coverage: of.coverage}
+	out := statusapi.Stats{Coverage: of.coverage}
 	for _, s := range of.series {
-		f := api.Figures{
+		f := timeseriesapi.Figures{
 			Count: s.Total.Count, Errors: s.Total.Errors, Refused: s.Total.Refused, Failed: s.Total.Failed(s.Scope), InFlight: s.Total.InFlight, MeanMS: milliseconds(s.Total.Mean()),
 			P50MS: milliseconds(s.Total.Quantile(0.50)), P95MS: milliseconds(s.Total.Quantile(0.95)), P99MS: milliseconds(s.Total.Quantile(0.99)),
 			MaxMS: milliseconds(time.Duration(s.Total.MaxNS)), From: s.Since, To: now, Recent: recentOf(s.Scope, s.Recent),
@@ -172,8 +175,8 @@ func statsOf(of seriesOfAll) api.Stats {
 	return out
 }
 
-func recentOf(scope stats.Scope, r stats.Recent) api.Recent {
-	return api.Recent{
+func recentOf(scope stats.Scope, r stats.Recent) timeseriesapi.Recent {
+	return timeseriesapi.Recent{
 		Seconds: r.Seconds, Count: r.Count, Errors: r.Errors, Refused: r.Refused, Failed: r.Failed(scope), PerSecond: r.PerSecond, ErrorsPerSecond: r.ErrorsPerSecond,
 		MeanMS: milliseconds(r.Mean()), P50MS: milliseconds(r.Quantile(0.50)), P95MS: milliseconds(r.Quantile(0.95)), P99MS: milliseconds(r.Quantile(0.99)),
 	}

@@ -7,9 +7,10 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb"
 )
 
@@ -35,13 +36,13 @@ type hello struct {
 	Certificate time.Time      `json:"certificate"` // its end
 	Scheme      string         `json:"scheme"`      // that its traffic port speaks
 
-	ProxyProtocol string        `json:"proxy_protocol,omitempty"`
-	Floating      *api.Floating `json:"floating,omitempty"`
+	ProxyProtocol string            `json:"proxy_protocol,omitempty"`
+	Floating      *nodeapi.Floating `json:"floating,omitempty"`
 
-	Files []api.FileProgress `json:"files,omitempty"`
+	Files []channelapi.FileProgress `json:"files,omitempty"`
 
-	Resources *api.NodeResources `json:"resources,omitempty"`
-	Work      *base.RunningWork  `json:"work,omitempty"`
+	Resources *nodeapi.NodeResources `json:"resources,omitempty"`
+	Work      *base.RunningWork      `json:"work,omitempty"`
 }
 
 // hello tells how this node is.
@@ -71,7 +72,7 @@ func (c *Cluster) hello() hello {
 }
 
 // floating is the floating address as this node knows it; nil: there is none.
-func (c *Cluster) floating() *api.Floating {
+func (c *Cluster) floating() *nodeapi.Floating {
 	if c.cfg.Floating == nil {
 		return nil
 	}

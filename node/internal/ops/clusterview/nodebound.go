@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/odb"
 )
 
@@ -17,12 +17,12 @@ const ownerTimeout = 15 * time.Second
 
 // Ping checks a connection now, from the node to which it belongs or else from this one. An error
 // means that there is no such connection; a remote system that does not respond is a result.
-func (c *Cluster) Ping(ctx context.Context, name string) (api.Ping, error) {
+func (c *Cluster) Ping(ctx context.Context, name string) (connectionapi.Ping, error) {
 	for _, h := range c.cfg.Outgoings.Health() {
 		if h.Name != name || h.OtherNode == "" {
 			continue
 		}
-		p := api.Ping{Name: name, State: string(outgoing.Unknown)}
+		p := connectionapi.Ping{Name: name, State: string(outgoing.Unknown)}
 		if err := c.askOwner(ctx, h.OtherNode, "/ping-connection", name, &p); err != nil {
 			p.Error = err.Error()
 		}
@@ -61,8 +61,8 @@ type testRequest struct {
 }
 
 // Test is like [outgoing.Manager.Test].
-func (t Tester) Test(ctx context.Context, name string, spec *odb.OutgoingSpec) api.ConnectionTest {
-	out := api.ConnectionTest{Node: connector.NodeOf(spec)}
+func (t Tester) Test(ctx context.Context, name string, spec *odb.OutgoingSpec) connectionapi.ConnectionTest {
+	out := connectionapi.ConnectionTest{Node: connector.NodeOf(spec)}
 	if out.Node == "" || out.Node == t.cluster.cfg.Self.Name {
 		return t.Manager.Test(ctx, name, spec)
 	}
@@ -76,10 +76,10 @@ func (t Tester) Test(ctx context.Context, name string, spec *odb.OutgoingSpec) a
 	return out
 }
 
-func (c *Cluster) ownTest(ctx context.Context, in testRequest) (api.ConnectionTest, error) {
+func (c *Cluster) ownTest(ctx context.Context, in testRequest) (connectionapi.ConnectionTest, error) {
 	decoded, err := odb.Decode("outgoing", in.Spec)
 	if err != nil {
-		return api.ConnectionTest{}, err
+		return connectionapi.ConnectionTest{}, err
 	}
 	spec, _ := decoded.(*odb.OutgoingSpec)
 	return c.cfg.Outgoings.Test(ctx, in.Name, spec), nil

@@ -9,19 +9,21 @@ import (
 	"strings"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/runtime/drain"
+	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
 // Nodes tells how all nodes are: what gossip, the ODB and each node itself say.
-func (c *Cluster) Nodes(ctx context.Context) []api.Node { return c.describeAll(c.hellos(ctx)) }
+func (c *Cluster) Nodes(ctx context.Context) []nodeapi.Node { return c.describeAll(c.hellos(ctx)) }
 
 // NodesWithDetails is [Cluster.Nodes] with the file names and run IDs of running work, if p allows it.
-func (c *Cluster) NodesWithDetails(ctx context.Context, p content.Permission) []api.Node {
+func (c *Cluster) NodesWithDetails(ctx context.Context, p content.Permission) []nodeapi.Node {
 	replies := c.hellos(ctx)
 	nodes := c.describeAll(replies)
 	for i, r := range replies {
@@ -33,21 +35,21 @@ func (c *Cluster) NodesWithDetails(ctx context.Context, p content.Permission) []
 }
 
 // Problems are the definitions that are not in force, on every node that answers.
-func (c *Cluster) Problems(ctx context.Context) []api.NodeProblem {
-	var out []api.NodeProblem
+func (c *Cluster) Problems(ctx context.Context) []statusapi.NodeProblem {
+	var out []statusapi.NodeProblem
 	for _, r := range c.hellos(ctx) {
 		for _, p := range r.Answer.Problems {
-			out = append(out, api.NodeProblem{Node: r.Node.Name, Problem: p})
+			out = append(out, statusapi.NodeProblem{Node: r.Node.Name, Problem: p})
 		}
 	}
 	return out
 }
 
 // GossipKeys lists the ids of each node's keys.
-func (c *Cluster) GossipKeys(ctx context.Context) []api.KeyedNode {
-	var out []api.KeyedNode
+func (c *Cluster) GossipKeys(ctx context.Context) []keyapi.KeyedNode {
+	var out []keyapi.KeyedNode
 	for _, r := range c.hellos(ctx) {
-		k := api.KeyedNode{Name: r.Node.Name, Keys: r.Answer.GossipKeys}
+		k := keyapi.KeyedNode{Name: r.Node.Name, Keys: r.Answer.GossipKeys}
 		if r.Err != nil {
 			k.Error = r.Err.Error()
 		}
@@ -60,10 +62,10 @@ func (c *Cluster) GossipKeys(ctx context.Context) []api.KeyedNode {
 }
 
 // Look asks a node, by id, how it is. An error means that it is no member.
-func (c *Cluster) Look(ctx context.Context, id string) (api.Node, error) {
+func (c *Cluster) Look(ctx context.Context, id string) (nodeapi.Node, error) {
 	v, ok := c.cfg.Nodes.View(id)
 	if !ok {
-		return api.Node{}, errors.New("it is no longer a member of the cluster")
+		return nodeapi.Node{}, errors.New("it is no longer a member of the cluster")
 	}
 	r := peer.Reply[hello]{Node: v}
 	if v.Local {
@@ -78,8 +80,8 @@ func (c *Cluster) Look(ctx context.Context, id string) (api.Node, error) {
 }
 
 // describeAll describes the nodes and who of them hears whom.
-func (c *Cluster) describeAll(all []peer.Reply[hello]) []api.Node {
-	var out []api.Node
+func (c *Cluster) describeAll(all []peer.Reply[hello]) []nodeapi.Node {
+	var out []nodeapi.Node
 	for _, r := range all {
 		n := c.describe(r)
 		n.SeenBy = seenBy(all, n.ID)
@@ -102,9 +104,9 @@ func seenBy(all []peer.Reply[hello], id string) []string {
 }
 
 // describe joins what is known of a node with what it says itself.
-func (c *Cluster) describe(r peer.Reply[hello]) api.Node {
+func (c *Cluster) describe(r peer.Reply[hello]) nodeapi.Node {
 	v, h := r.Node, r.Answer
-	n := api.Node{
+	n := nodeapi.Node{
 		Name: v.Name, ID: v.ID, State: string(v.State), Since: v.Since, Rotation: string(v.Rotation), Weight: v.Weight, Roles: v.Roles,
 		Revision: v.Meta.Revision, Ready: v.Meta.Ready && v.State == cluster.Up, Version: cmp.Or(v.Meta.Version, v.Version),
 		InFlight: int64(v.Meta.Load), Traffic: c.trafficURL(v, h.Scheme), Control: url("https", v.Control), Gossip: v.Gossip, Joined: v.Joined,

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/api/failure"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,29 +22,31 @@ type ODB struct {
 	Where  func() string                        // its DSN
 	NoRoom func() (since time.Time, why *odb.Unwritable)
 	// Group tells how the nodes are that keep the ODB; nil when it is a file or a server.
-	Group func(ctx context.Context) *api.ODBGroup
+	Group func(ctx context.Context) *placementapi.ODBGroup
 	// ConfirmedGroup is Group, but takes longer to confirm the loss of a majority.
-	ConfirmedGroup func(ctx context.Context) *api.ODBGroup
+	ConfirmedGroup func(ctx context.Context) *placementapi.ODBGroup
 	// Rescue has it go on with what this node has, or says what would come of it.
-	Rescue func(ctx context.Context, dry bool) (api.RescuedODB, error)
+	Rescue func(ctx context.Context, dry bool) (placementapi.RescuedODB, error)
 	// PrepareRemoval returns nil once the ODB can continue without a node.
 	PrepareRemoval func(ctx context.Context, id string) error
 	// Warnings say what an administrator has to see to, though all is in force.
 	Warnings   func(ctx context.Context) []string
-	LastBackup func(ctx context.Context) (*api.LastBackup, error) // nil: there was none
+	LastBackup func(ctx context.Context) (*backupapi.LastBackup, error) // nil: there was none
 }
 
 // ODBGroup tells how the nodes are that keep the ODB; nil when it is a file or a server.
-func (c *Cluster) ODBGroup(ctx context.Context) *api.ODBGroup { return c.cfg.ODB.ConfirmedGroup(ctx) }
+func (c *Cluster) ODBGroup(ctx context.Context) *placementapi.ODBGroup {
+	return c.cfg.ODB.ConfirmedGroup(ctx)
+}
 
 // RescueODB has the ODB go on with what this node has; node is its name or id, so that no
 // other one does it by mistake. An empty node selects the newest reachable replica.
-func (c *Cluster) RescueODB(ctx context.Context, node string, dry bool) (api.RescuedODB, error) {
+func (c *Cluster) RescueODB(ctx context.Context, node string, dry bool) (placementapi.RescuedODB, error) {
 	if node == "" {
 		return c.rescueNewest(ctx, dry)
 	}
 	if self := c.cfg.Self; node != self.Name && node != self.ID {
-		return api.RescuedODB{}, odb.Errorf(odb.Conflict, "rescue ODB", node, "this is node %s; send the request to the node that should take over", self.Name)
+		return placementapi.RescuedODB{}, odb.Errorf(odb.Conflict, "rescue ODB", node, "this is node %s; send the request to the node that should take over", self.Name)
 	}
 	done, err := c.cfg.ODB.Rescue(ctx, dry)
 	if err == nil && !dry {
@@ -70,9 +74,9 @@ func (c *Cluster) awaitODB(ctx context.Context) {
 }
 
 // ODBState returns the state of the ODB as of this node's last contact with it.
-func (c *Cluster) ODBState() api.Part {
+func (c *Cluster) ODBState() statusapi.Part {
 	since, err := c.cfg.ODB.Health()
-	part := api.Part{State: "up", Since: since}
+	part := statusapi.Part{State: "up", Since: since}
 	if dsn, dsnErr := odb.ParseDSN(c.cfg.ODB.Where()); dsnErr == nil {
 		part.Kind, part.Where = dsn.Kind, dsn.Where()
 	}
@@ -86,7 +90,7 @@ func (c *Cluster) ODBState() api.Part {
 	return part
 }
 
-func unavailable(part api.Part, err error) api.Part {
+func unavailable(part statusapi.Part, err error) statusapi.Part {
 	part.State, part.Error, part.Cause = "down", err.Error(), failure.Classify(err)
 	if _, behind := errors.AsType[*odb.Behind](err); behind {
 		part.State, part.Cause = "behind", base.NewCause(base.CauseODBBehind)
@@ -95,7 +99,7 @@ func unavailable(part api.Part, err error) api.Part {
 }
 
 // odbState tells how the ODB is, and whether this node runs its newest revision.
-func (c *Cluster) odbState(ctx context.Context, running int64) (part api.Part, level bool) {
+func (c *Cluster) odbState(ctx context.Context, running int64) (part statusapi.Part, level bool) {
 	ctx, cancel := context.WithTimeout(ctx, odbPatience)
 	defer cancel()
 	if part = c.ODBState(); part.State == "down" || part.State == "behind" {

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/internal/telemetry/timeseries"
+	"signalbox.internal/node/wire/timeseriesapi"
 )
 
 // times is a length of time, as nodes ask each other for it.
@@ -31,7 +31,7 @@ func (c *Cluster) ownUnwritten(_ context.Context, t times) (out unwritten, err e
 }
 
 // Figures are what all nodes counted in a length of time.
-func (c *Cluster) Figures(ctx context.Context, q api.FiguresQuery) (api.FiguresRange, error) {
+func (c *Cluster) Figures(ctx context.Context, q timeseriesapi.FiguresQuery) (timeseriesapi.FiguresRange, error) {
 	t := times{q.From, q.To}
 	told, coverage := gatherOf(ctx, c.cfg.Nodes, "/unwritten", t, func(ctx context.Context) unwritten {
 		own, _ := c.ownUnwritten(ctx, t)
@@ -53,17 +53,17 @@ func (c *Cluster) Figures(ctx context.Context, q api.FiguresQuery) (api.FiguresR
 }
 
 // shown is a range as the API shows it.
-func shown(r timeseries.Range, q api.FiguresQuery, notes []string) api.FiguresRange {
+func shown(r timeseries.Range, q timeseriesapi.FiguresQuery, notes []string) timeseriesapi.FiguresRange {
 	scope := stats.Scope(q.Scope)
-	out := api.FiguresRange{
+	out := timeseriesapi.FiguresRange{
 		Scope: q.Scope, From: r.From.UTC(), To: r.To.UTC(), Warning: strings.Join(append(notes, r.Notes...), "; "),
-		Items: []api.RangeFigures{}, All: rangeFigures("", scope, r.Sums.Total(scope), r),
+		Items: []timeseriesapi.RangeFigures{}, All: rangeFigures("", scope, r.Sums.Total(scope), r),
 	}
 	for name, counts := range r.Sums.Of(scope) {
 		out.Items = append(out.Items, rangeFigures(name, scope, *counts, r))
 	}
 	if e := r.Comparison; e != nil {
-		before := map[string]*api.RangeFigures{}
+		before := map[string]*timeseriesapi.RangeFigures{}
 		for name, counts := range e.Sums.Of(scope) {
 			f := rangeFigures(name, scope, *counts, *e)
 			before[name] = &f
@@ -74,7 +74,7 @@ func shown(r timeseries.Range, q api.FiguresQuery, notes []string) api.FiguresRa
 		all := rangeFigures("", scope, e.Sums.Total(scope), *e)
 		out.All.Before = &all
 	}
-	slices.SortFunc(out.Items, func(a, b api.RangeFigures) int {
+	slices.SortFunc(out.Items, func(a, b timeseriesapi.RangeFigures) int {
 		return cmp.Or(firstBy(q.By, a, b), strings.Compare(a.Name, b.Name))
 	})
 	if q.Limit > 0 {
@@ -82,7 +82,7 @@ func shown(r timeseries.Range, q api.FiguresQuery, notes []string) api.FiguresRa
 	}
 	for _, p := range r.Points {
 		at := p.Quantiles(0.5, 0.99)
-		out.Points = append(out.Points, api.FiguresPoint{
+		out.Points = append(out.Points, timeseriesapi.FiguresPoint{
 			At: p.At.UTC(), Count: p.Count, Failed: p.Failed(scope), Refused: p.Refused, MeanMS: milliseconds(p.Mean()), P50MS: milliseconds(at[0]), P99MS: milliseconds(at[1]),
 		})
 	}
@@ -90,7 +90,7 @@ func shown(r timeseries.Range, q api.FiguresQuery, notes []string) api.FiguresRa
 }
 
 // firstBy orders figures: what is largest comes first, names by the alphabet.
-func firstBy(by string, a, b api.RangeFigures) int {
+func firstBy(by string, a, b timeseriesapi.RangeFigures) int {
 	switch by {
 	case "count":
 		return cmp.Compare(b.Count, a.Count)
@@ -105,9 +105,9 @@ func firstBy(by string, a, b api.RangeFigures) int {
 	}
 }
 
-func rangeFigures(name string, scope stats.Scope, c stats.Counts, of timeseries.Range) api.RangeFigures {
+func rangeFigures(name string, scope stats.Scope, c stats.Counts, of timeseries.Range) timeseriesapi.RangeFigures {
 	at := c.Quantiles(0.5, 0.9, 0.95, 0.99, 0.999)
-	return api.RangeFigures{
+	return timeseriesapi.RangeFigures{
 		Name: name, Count: c.Count, Failed: c.Failed(scope), Refused: c.Refused, InFlight: c.InFlight,
 		PerSecond: float64(c.Count) / max(1, of.To.Sub(of.From).Seconds()),
 		MinMS:     milliseconds(time.Duration(c.MinNS)), MeanMS: milliseconds(c.Mean()), MaxMS: milliseconds(time.Duration(c.MaxNS)),

@@ -4,15 +4,15 @@ import (
 	"context"
 	"errors"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/storage/raftgroup"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 )
 
 // rescueNewest rescues the ODB on the reachable node with the newest replica. A client behind a
 // relay cannot choose the node that it reaches.
-func (c *Cluster) rescueNewest(ctx context.Context, dryRun bool) (api.RescuedODB, error) {
+func (c *Cluster) rescueNewest(ctx context.Context, dryRun bool) (placementapi.RescuedODB, error) {
 	result, err := c.RescueODB(ctx, c.cfg.Self.ID, dryRun)
 	newer, ok := errors.AsType[*raftgroup.NewerReplicaError](err)
 	if !ok {
@@ -22,8 +22,8 @@ func (c *Cluster) rescueNewest(ctx context.Context, dryRun bool) (api.RescuedODB
 	if !ok {
 		return result, err
 	}
-	var remote api.RescuedODB
-	if err := c.cfg.Nodes.Call(ctx, peer.TargetOf(v), "/rescue", api.RescueODB{DryRun: dryRun}, &remote); err != nil {
+	var remote placementapi.RescuedODB
+	if err := c.cfg.Nodes.Call(ctx, peer.TargetOf(v), "/rescue", placementapi.RescueODB{DryRun: dryRun}, &remote); err != nil {
 		return remote, odb.Errorf(odb.Conflict, "rescue ODB", v.Name, "it has the newest replica, but the request to it failed: %w; if there is still no quorum, retry or rescue the ODB on that node", err)
 	}
 	if !dryRun {
@@ -33,6 +33,6 @@ func (c *Cluster) rescueNewest(ctx context.Context, dryRun bool) (api.RescuedODB
 }
 
 // serveRescue handles a rescue that another node has forwarded. It never forwards it again.
-func (c *Cluster) serveRescue(ctx context.Context, in api.RescueODB) (api.RescuedODB, error) {
+func (c *Cluster) serveRescue(ctx context.Context, in placementapi.RescueODB) (placementapi.RescuedODB, error) {
 	return c.RescueODB(ctx, c.cfg.Self.ID, in.DryRun)
 }

@@ -10,9 +10,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/diskspace"
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 // usageEvery is the shortest period over which CPU usage is averaged.
@@ -24,11 +24,11 @@ type usage struct {
 	process    *prometheus.Registry
 	at         time.Time
 	cpuSeconds float64
-	last       *api.NodeResources
+	last       *nodeapi.NodeResources
 }
 
 // resources returns this node's resource usage. CPU usage is the average since the previous measurement.
-func (c *Cluster) resources() *api.NodeResources {
+func (c *Cluster) resources() *nodeapi.NodeResources {
 	u := &c.usage
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -38,7 +38,7 @@ func (c *Cluster) resources() *api.NodeResources {
 	} else if time.Since(u.at) < usageEvery {
 		return u.last
 	}
-	r := &api.NodeResources{CPUs: runtime.GOMAXPROCS(0), MemoryLimitBytes: c.cfg.Memory, RequestsPerSecond: c.cfg.Recorder.Recent(stats.Channel).PerSecond}
+	r := &nodeapi.NodeResources{CPUs: runtime.GOMAXPROCS(0), MemoryLimitBytes: c.cfg.Memory, RequestsPerSecond: c.cfg.Recorder.Recent(stats.Channel).PerSecond}
 	now := time.Now()
 	cpuSeconds, memory := u.read()
 	r.MemoryBytes = memory

@@ -7,9 +7,9 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/peering/peer/peertest"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // Gossip reports every node as up; the response to a direct request decides.
@@ -25,7 +25,7 @@ func TestStaleGossip(t *testing.T) {
 		return c.askHello(t.Context(), func() hello { return hello{ODB: odbUp} })
 	}
 	replies := ask()
-	if got, _, _ := count(replies, 0); got != (api.NodeCounts{Up: 3, Down: 1, Unknown: 1}) {
+	if got, _, _ := count(replies, 0); got != (statusapi.NodeCounts{Up: 3, Down: 1, Unknown: 1}) {
 		t.Errorf("the nodes are counted as %+v", got)
 	}
 	killed := c.describe(replies[3])

@@ -5,14 +5,14 @@ import (
 	"sync"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // Status tells in short how the cluster is.
-func (c *Cluster) Status(ctx context.Context) api.Status {
+func (c *Cluster) Status(ctx context.Context) statusapi.Status {
 	now := c.cfg.Condition()
-	s := api.Status{Cluster: c.cfg.Name, Revision: now.Revision, Version: c.cfg.Self.Version, Problems: len(now.Problems)}
+	s := statusapi.Status{Cluster: c.cfg.Name, Revision: now.Revision, Version: c.cfg.Self.Version, Problems: len(now.Problems)}
 	s.Leader, s.Term = c.cfg.Leader()
 	s.Redis = c.cfg.Redis()
 	s.Floating = c.floating()
@@ -48,7 +48,7 @@ func (c *Cluster) Status(ctx context.Context) api.Status {
 
 // count counts nodes by state and what the others could not put into force, and
 // tells whether all that are up run a revision.
-func count(all []peer.Reply[hello], revision int64) (n api.NodeCounts, problems int, level bool) {
+func count(all []peer.Reply[hello], revision int64) (n statusapi.NodeCounts, problems int, level bool) {
 	level = true
 	for _, r := range all {
 		v := r.Node

@@ -7,17 +7,17 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 // Topology shows the nodes and the ways between them: each node is asked what it measures.
-func (c *Cluster) Topology(ctx context.Context) api.Topology {
+func (c *Cluster) Topology(ctx context.Context) nodeapi.Topology {
 	all := c.hellos(ctx)
 	names := map[string]string{}
 	for _, r := range all {
 		names[r.Node.ID] = r.Node.Name
 	}
-	t := api.Topology{At: time.Now().UTC(), Nodes: c.describeAll(all), Links: []api.Link{}, Missing: []string{}}
+	t := nodeapi.Topology{At: time.Now().UTC(), Nodes: c.describeAll(all), Links: []nodeapi.Link{}, Missing: []string{}}
 	hears := map[string]map[string]bool{} // name to names
 	for _, r := range all {
 		if r.Err != nil {
@@ -42,8 +42,8 @@ func (c *Cluster) Topology(ctx context.Context) api.Topology {
 	return t
 }
 
-func link(from, to string, l cluster.Link) api.Link {
-	out := api.Link{
+func link(from, to string, l cluster.Link) nodeapi.Link {
+	out := nodeapi.Link{
 		From: from, To: to, RTTMS: milliseconds(l.RTT), Loss: l.Loss, SkewMS: milliseconds(l.Skew), TCPOnly: l.TCPOnly, Silent: l.Silent,
 	}
 	if !l.Answer.IsZero() {

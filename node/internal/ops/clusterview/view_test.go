@@ -13,6 +13,8 @@ import (
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 )
 
@@ -39,17 +41,17 @@ func TestParts(t *testing.T) {
 func TestMergeConnections(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
-	conn := func(name, state string, age time.Duration) api.Connection {
-		return api.Connection{Name: name, Enabled: true, State: state, Since: now.Add(-age)}
+	conn := func(name, state string, age time.Duration) connectionapi.Connection {
+		return connectionapi.Connection{Name: name, Enabled: true, State: state, Since: now.Add(-age)}
 	}
 	got := mergeConnections([]connectionsOf{
-		{"two", []api.Connection{conn("crm", "down", time.Minute), conn("bank", "up", time.Minute)}},
-		{"one", []api.Connection{conn("crm", "down", time.Hour), conn("bank", "up", time.Hour), conn("alone", "unknown", 0)}},
-		{"three", []api.Connection{conn("crm", "up", 2*time.Hour), conn("bank", "unknown", 2*time.Hour)}},
+		{"two", []connectionapi.Connection{conn("crm", "down", time.Minute), conn("bank", "up", time.Minute)}},
+		{"one", []connectionapi.Connection{conn("crm", "down", time.Hour), conn("bank", "up", time.Hour), conn("alone", "unknown", 0)}},
+		{"three", []connectionapi.Connection{conn("crm", "up", 2*time.Hour), conn("bank", "unknown", 2*time.Hour)}},
 	})
 	crm := conn("crm", "down", time.Hour)
 	crm.DownOn = []string{"one", "two"}
-	if want := []api.Connection{conn("alone", "unknown", 0), conn("bank", "up", time.Hour), crm}; !reflect.DeepEqual(got, want) {
+	if want := []connectionapi.Connection{conn("alone", "unknown", 0), conn("bank", "up", time.Hour), crm}; !reflect.DeepEqual(got, want) {
 		t.Errorf("together they are %+v, want %+v", got, want)
 	}
 	if d := down(got); len(d) != 1 || d[0].Name != "crm" {
@@ -94,7 +96,9 @@ func TestDescribe(t *testing.T) {
 // Only the node that is meant takes the ODB for its own.
 func TestRescueODB(t *testing.T) {
 	t.Parallel()
-	rescued := func(context.Context, bool) (api.RescuedODB, error) { return api.RescuedODB{Node: "one"}, nil }
+	rescued := func(context.Context, bool) (placementapi.RescuedODB, error) {
+		return placementapi.RescuedODB{Node: "one"}, nil
+	}
 	c := New(Config{Self: Self{Name: "one", ID: "1"}, ODB: ODB{Rescue: rescued, Health: func() (time.Time, error) { return time.Time{}, nil }}})
 	if _, err := c.RescueODB(t.Context(), "two", false); odb.KindOf(err) != odb.Conflict || err == nil {
 		t.Errorf("another one does it: %v", err)

@@ -3,21 +3,21 @@ package clusterview
 import (
 	"testing"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 // Why a node gets fewer requests has a name to it only where the others do not agree.
 func TestWhyOf(t *testing.T) {
 	t.Parallel()
-	view := func(by, why string) api.Backend { return api.Backend{Name: "a", By: by, Why: why} }
+	view := func(by, why string) nodeapi.Backend { return nodeapi.Backend{Name: "a", By: by, Why: why} }
 	for name, c := range map[string]struct {
-		views []api.Backend
+		views []nodeapi.Backend
 		want  string
 	}{
-		"nobody says a thing": {[]api.Backend{view("a", ""), view("b", ""), view("c", "")}, ""},
-		"all others agree":    {[]api.Backend{view("a", ""), view("b", "drained"), view("c", "drained")}, "drained"},
-		"one alone":           {[]api.Backend{view("a", ""), view("b", ""), view("c", "ejected")}, "c: ejected"},
-		"two reasons":         {[]api.Backend{view("b", "drained"), view("c", "ejected")}, "b: drained"},
+		"nobody says a thing": {[]nodeapi.Backend{view("a", ""), view("b", ""), view("c", "")}, ""},
+		"all others agree":    {[]nodeapi.Backend{view("a", ""), view("b", "drained"), view("c", "drained")}, "drained"},
+		"one alone":           {[]nodeapi.Backend{view("a", ""), view("b", ""), view("c", "ejected")}, "c: ejected"},
+		"two reasons":         {[]nodeapi.Backend{view("b", "drained"), view("c", "ejected")}, "b: drained"},
 	} {
 		if got := whyOf(c.views); got != c.want {
 			t.Errorf("%s: %q; wanted %q", name, got, c.want)

@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/odb"
 )
 
@@ -31,7 +32,7 @@ func Problem(c *endpoint.Call, err error) error {
 // staleProblem is the conflict with another deployment, and says who made that one.
 func staleProblem(c *endpoint.Call, stale *deploy.StaleError) error {
 	p := endpoint.Reject(http.StatusConflict, api.CodeConflict, "deploy: %s; nothing was changed", stale.Error())
-	now := api.DeployedVersion{Package: stale.Package, Hash: stale.Current}
+	now := serviceapi.DeployedVersion{Package: stale.Package, Hash: stale.Current}
 	if snap, err := c.Readable(); err == nil {
 		now.Service = serviceOfPackage(snap, stale.Package)
 	}

@@ -6,12 +6,12 @@ import (
 	"slices"
 	"sync"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/shellword"
 )
@@ -49,7 +49,7 @@ func (p *Package) UnusedFiles(after *odb.Snapshot) []engine.Message {
 
 // WithheldUserConfig returns a warning for each file of self.user_config that an export lacks, because only
 // its stored package has it.
-func (pl Planner) WithheldUserConfig(c *endpoint.Call, snap *odb.Snapshot, exported api.Project) (warnings []string, err error) {
+func (pl Planner) WithheldUserConfig(c *endpoint.Call, snap *odb.Snapshot, exported projectapi.Project) (warnings []string, err error) {
 	for _, p := range exported.Packages {
 		src, err := pl.storedSource(c, p.Hash)
 		if err != nil {

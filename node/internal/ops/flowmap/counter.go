@@ -8,9 +8,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/flowapi"
 	"signalbox.internal/odb"
 )
 
@@ -220,7 +220,7 @@ type report struct {
 
 type counted struct {
 	key
-	api.FlowTraffic
+	flowapi.FlowTraffic
 }
 
 func (c *Counter) report() report {
@@ -232,7 +232,7 @@ func (c *Counter) report() report {
 	out := report{Edges: make([]counted, 0, c.size), Uncounted: int64(c.uncounted.load().count - c.uncounted.marks[first].count)}
 	for k, t := range c.all {
 		now, before := t.load(), t.marks[first]
-		out.Edges = append(out.Edges, counted{k, api.FlowTraffic{
+		out.Edges = append(out.Edges, counted{k, flowapi.FlowTraffic{
 			PerSecond: float64(now.count-t.marks[recent].count) / seconds, LastCall: time.UnixMilli(t.lastCall.Load()).UTC(),
 			Count: int64(now.count - before.count), Failed: int64(now.failed - before.failed), Refused: int64(now.refused - before.refused),
 		}})

@@ -9,13 +9,13 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/flowapi"
 )
 
-func trafficOf(c *Counter) map[key]api.FlowTraffic {
-	out := map[key]api.FlowTraffic{}
+func trafficOf(c *Counter) map[key]flowapi.FlowTraffic {
+	out := map[key]flowapi.FlowTraffic{}
 	for _, e := range c.report().Edges {
 		out[e.key] = e.FlowTraffic
 	}
@@ -29,7 +29,7 @@ func TestCountsLeaveTheWindow(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
 		go func() { _ = c.Run(ctx) }()
-		after := func(d time.Duration) map[key]api.FlowTraffic {
+		after := func(d time.Duration) map[key]flowapi.FlowTraffic {
 			time.Sleep(d)
 			synctest.Wait()
 			return trafficOf(c)

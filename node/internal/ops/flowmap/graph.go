@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/flowapi"
 	"signalbox.internal/odb"
 )
 
@@ -29,14 +29,14 @@ func (r ref) String() string { return r.kind + "/" + r.name }
 
 type graph struct {
 	snap    *odb.Snapshot
-	traffic map[key]api.FlowTraffic
-	nodes   map[ref]*api.FlowNode
-	edges   map[[2]ref]*api.FlowEdge
+	traffic map[key]flowapi.FlowTraffic
+	nodes   map[ref]*flowapi.FlowNode
+	edges   map[[2]ref]*flowapi.FlowEdge
 }
 
 // build returns the sorted elements and edges. snap is nil before the first configuration.
-func build(snap *odb.Snapshot, services Services, traffic map[key]api.FlowTraffic, backlogs map[string]int64) ([]api.FlowNode, []api.FlowEdge) {
-	g := graph{snap: snap, traffic: traffic, nodes: map[ref]*api.FlowNode{}, edges: map[[2]ref]*api.FlowEdge{}}
+func build(snap *odb.Snapshot, services Services, traffic map[key]flowapi.FlowTraffic, backlogs map[string]int64) ([]flowapi.FlowNode, []flowapi.FlowEdge) {
+	g := graph{snap: snap, traffic: traffic, nodes: map[ref]*flowapi.FlowNode{}, edges: map[[2]ref]*flowapi.FlowEdge{}}
 	if snap != nil {
 		running := services.List()
 		g.addTargets(running)
@@ -48,40 +48,40 @@ func build(snap *odb.Snapshot, services Services, traffic map[key]api.FlowTraffi
 		}
 		g.addObserved()
 	}
-	nodes, edges := make([]api.FlowNode, 0, len(g.nodes)), make([]api.FlowEdge, 0, len(g.edges))
+	nodes, edges := make([]flowapi.FlowNode, 0, len(g.nodes)), make([]flowapi.FlowEdge, 0, len(g.edges))
 	for _, n := range g.nodes {
 		nodes = append(nodes, *n)
 	}
 	for _, e := range g.edges {
 		edges = append(edges, *e)
 	}
-	slices.SortFunc(nodes, func(a, b api.FlowNode) int {
+	slices.SortFunc(nodes, func(a, b flowapi.FlowNode) int {
 		return cmp.Or(strings.Compare(a.Kind, b.Kind), strings.Compare(a.Name, b.Name))
 	})
-	slices.SortFunc(edges, func(a, b api.FlowEdge) int {
+	slices.SortFunc(edges, func(a, b flowapi.FlowEdge) int {
 		return cmp.Or(strings.Compare(a.From, b.From), strings.Compare(a.To, b.To))
 	})
 	return nodes, edges
 }
 
-func (g *graph) define(n api.FlowNode) ref {
+func (g *graph) define(n flowapi.FlowNode) ref {
 	r := ref{n.Kind, n.Name}
 	g.nodes[r] = &n
 	return r
 }
 
 // connect adds an edge, and marks an end that was not defined before as undefined.
-func (g *graph) connect(from, to ref, origin string, traffic api.FlowTraffic) *api.FlowEdge {
+func (g *graph) connect(from, to ref, origin string, traffic flowapi.FlowTraffic) *flowapi.FlowEdge {
 	for _, r := range []ref{from, to} {
 		if g.nodes[r] == nil {
-			g.define(api.FlowNode{Kind: r.kind, Name: r.name, Undefined: true})
+			g.define(flowapi.FlowNode{Kind: r.kind, Name: r.name, Undefined: true})
 		}
 	}
 	target := g.nodes[to]
 	if to.kind != kindChannel {
 		target.FlowTraffic = sum(target.FlowTraffic, traffic)
 	}
-	e := &api.FlowEdge{From: from.String(), To: to.String(), Origin: origin, FlowTraffic: traffic}
+	e := &flowapi.FlowEdge{From: from.String(), To: to.String(), Origin: origin, FlowTraffic: traffic}
 	g.edges[[2]ref{from, to}] = e
 	return e
 }
@@ -90,11 +90,11 @@ func (g *graph) connect(from, to ref, origin string, traffic api.FlowTraffic) *a
 // defined service may not be running.
 func (g *graph) addTargets(running []service.Info) {
 	for _, c := range odb.Each[*odb.OutgoingSpec](g.snap) {
-		g.define(api.FlowNode{Kind: kindConnection, Name: c.Name, Type: c.S.Type, Disabled: !c.S.Enabled})
+		g.define(flowapi.FlowNode{Kind: kindConnection, Name: c.Name, Type: c.S.Type, Disabled: !c.S.Enabled})
 	}
 	builtIn := service.Builtin().Package()
 	add := func(name, engine, pkg, hash string, disabled bool) {
-		g.define(api.FlowNode{
+		g.define(flowapi.FlowNode{
 			Kind: kindService, Name: name, Type: engine, Detail: pkg, Disabled: disabled, BuiltIn: pkg == builtIn && hash == "",
 			FlowTraffic: g.traffic[key{Link: directCall, To: name}],
 		})
@@ -109,24 +109,24 @@ func (g *graph) addTargets(running []service.Info) {
 
 func (g *graph) addChannels(backlogs map[string]int64) {
 	for _, c := range odb.Each[*odb.ChannelSpec](g.snap) {
-		n := api.FlowNode{Kind: kindChannel, Name: c.Name, Type: c.S.Transport, Disabled: !c.S.Enabled, FlowTraffic: g.traffic[key{Link: channelCall, From: c.Name}]}
+		n := flowapi.FlowNode{Kind: kindChannel, Name: c.Name, Type: c.S.Transport, Disabled: !c.S.Enabled, FlowTraffic: g.traffic[key{Link: channelCall, From: c.Name}]}
 		source := ref{kindConnection, c.S.Connection}
 		switch c.S.Transport {
 		case odb.TransportHTTP:
 			n.Detail = c.S.Method + " " + c.S.Path
 		case odb.TransportTopic:
-			source = g.define(api.FlowNode{Kind: kindTopic, Name: c.S.Topic.Name})
+			source = g.define(flowapi.FlowNode{Kind: kindTopic, Name: c.S.Topic.Name})
 		}
 		channel := g.define(n)
 		if c.S.Body == odb.BodyMCP {
 			for _, name := range c.S.Services() {
-				g.connect(channel, ref{kindService, name}, api.FlowFromDefinition, g.traffic[key{channelCall, c.Name, name}])
+				g.connect(channel, ref{kindService, name}, flowapi.FlowFromDefinition, g.traffic[key{channelCall, c.Name, name}])
 			}
 			continue
 		}
-		queue := g.connect(channel, ref{kindService, c.S.Service}, api.FlowFromDefinition, n.FlowTraffic)
+		queue := g.connect(channel, ref{kindService, c.S.Service}, flowapi.FlowFromDefinition, n.FlowTraffic)
 		if source.name != "" {
-			queue = g.connect(source, channel, api.FlowFromDefinition, g.traffic[key{Link: delivery, From: c.Name}])
+			queue = g.connect(source, channel, flowapi.FlowFromDefinition, g.traffic[key{Link: delivery, From: c.Name}])
 		}
 		if waiting, ok := backlogs[c.Name]; ok {
 			queue.Backlog = &waiting
@@ -137,8 +137,8 @@ func (g *graph) addChannels(backlogs map[string]int64) {
 func (g *graph) addJobs() {
 	for _, j := range odb.Each[*odb.JobSpec](g.snap) {
 		traffic := g.traffic[key{Link: jobCall, From: j.Name}]
-		job := g.define(api.FlowNode{Kind: kindJob, Name: j.Name, Detail: cmp.Or(j.S.Cron, j.S.Interval, j.S.At), Disabled: !j.S.Enabled, FlowTraffic: traffic})
-		g.connect(job, ref{kindService, j.S.Service}, api.FlowFromDefinition, traffic)
+		job := g.define(flowapi.FlowNode{Kind: kindJob, Name: j.Name, Detail: cmp.Or(j.S.Cron, j.S.Interval, j.S.At), Disabled: !j.S.Enabled, FlowTraffic: traffic})
+		g.connect(job, ref{kindService, j.S.Service}, flowapi.FlowFromDefinition, traffic)
 	}
 }
 
@@ -154,7 +154,7 @@ func (g *graph) addCode(s service.Info, uses []service.Use, known bool) {
 		case u.Name == "":
 			n.Dynamic = true
 		case g.edges[[2]ref{from, to}] == nil:
-			e := g.connect(from, to, api.FlowFromCode, g.traffic[key{link, s.Name, u.Name}])
+			e := g.connect(from, to, flowapi.FlowFromCode, g.traffic[key{link, s.Name, u.Name}])
 			e.File, e.Line = u.File, u.Line
 		}
 	}
@@ -170,7 +170,7 @@ func (g *graph) addObserved() {
 		}
 		caller, _ := g.snap.Get(kindService, k.From)
 		if traffic.Count > 0 || g.defined(to) && traffic.LastCall.After(caller.Updated) {
-			g.connect(from, to, api.FlowFromTraffic, traffic)
+			g.connect(from, to, flowapi.FlowFromTraffic, traffic)
 		}
 	}
 }

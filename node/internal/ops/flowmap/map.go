@@ -9,6 +9,9 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/flowapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -30,8 +33,8 @@ type Config struct {
 	Nodes         *peer.Nodes
 	Services      Services
 	Snapshot      func() *odb.Snapshot
-	Consumers     func(context.Context) api.Consumers
-	Subscriptions func(context.Context) ([]api.Subscription, error)
+	Consumers     func(context.Context) channelapi.Consumers
+	Subscriptions func(context.Context) ([]topicapi.Subscription, error)
 }
 
 // Map provides the flow graph of the cluster. It is safe for concurrent use.
@@ -39,7 +42,7 @@ type Map struct {
 	cfg Config
 
 	mu       sync.Mutex
-	cached   api.Flow
+	cached   flowapi.Flow
 	snapshot *odb.Snapshot // from which cached was built
 	built    time.Time
 }
@@ -54,7 +57,7 @@ func (m *Map) Handle(mux *http.ServeMux) {
 
 // Flow returns the graph, which callers share and must not modify. It does not fail: a node that
 // does not respond is listed as missing in the coverage.
-func (m *Map) Flow(ctx context.Context) api.Flow {
+func (m *Map) Flow(ctx context.Context) flowapi.Flow {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	snap := m.cfg.Snapshot()
@@ -69,8 +72,8 @@ func (m *Map) Flow(ctx context.Context) api.Flow {
 	replies := peer.AskAll(ctx, m.cfg.Nodes, peerPath, nil, func(context.Context) (report, error) { return m.cfg.Counter.report(), nil })
 	wg.Wait()
 
-	out := api.Flow{WindowSeconds: window.Seconds(), Coverage: api.Coverage{Of: len(replies), Missing: []string{}}}
-	traffic := map[key]api.FlowTraffic{}
+	out := flowapi.Flow{WindowSeconds: window.Seconds(), Coverage: api.Coverage{Of: len(replies), Missing: []string{}}}
+	traffic := map[key]flowapi.FlowTraffic{}
 	for _, r := range replies {
 		if r.Err != nil {
 			out.Coverage.Missing = append(out.Coverage.Missing, r.Node.Name)
@@ -90,7 +93,7 @@ func (m *Map) Flow(ctx context.Context) api.Flow {
 // backlogs returns the number of waiting messages by channel, where it is known. The ODB has the
 // current depth of subscriptions, including disabled ones; without it, their consumers' last report counts.
 func (m *Map) backlogs(ctx context.Context) map[string]int64 {
-	var subscriptions []api.Subscription
+	var subscriptions []topicapi.Subscription
 	var wg sync.WaitGroup
 	wg.Go(func() { subscriptions, _ = m.cfg.Subscriptions(ctx) })
 	out := map[string]int64{}
@@ -104,14 +107,14 @@ func (m *Map) backlogs(ctx context.Context) map[string]int64 {
 	}
 	wg.Wait()
 	for _, s := range subscriptions {
-		if s.State != api.SubscriptionOrphaned {
+		if s.State != topicapi.SubscriptionOrphaned {
 			out[s.Channel] = s.Depth
 		}
 	}
 	return out
 }
 
-func sum(a, b api.FlowTraffic) api.FlowTraffic {
+func sum(a, b flowapi.FlowTraffic) flowapi.FlowTraffic {
 	a.PerSecond += b.PerSecond
 	a.Count += b.Count
 	a.Failed += b.Failed

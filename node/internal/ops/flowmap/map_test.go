@@ -7,9 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/flowapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -32,17 +34,17 @@ func TestWhichObservedEdgesAreShown(t *testing.T) {
 	deployed := time.Now()
 	for name, c := range map[string]struct {
 		to      string
-		traffic api.FlowTraffic
+		traffic flowapi.FlowTraffic
 		want    bool
 	}{
-		"recent calls":                     {"erp", api.FlowTraffic{Count: 1, LastCall: deployed.Add(-time.Second)}, true},
-		"idle":                             {"erp", api.FlowTraffic{LastCall: deployed.Add(time.Hour)}, true},
-		"idle since before the deployment": {"erp", api.FlowTraffic{LastCall: deployed.Add(-time.Hour)}, false},
-		"recent calls of an unknown name":  {"gone", api.FlowTraffic{Count: 1, LastCall: deployed.Add(time.Hour)}, true},
-		"idle, and the target was deleted": {"gone", api.FlowTraffic{LastCall: deployed.Add(time.Hour)}, false},
+		"recent calls":                     {"erp", flowapi.FlowTraffic{Count: 1, LastCall: deployed.Add(-time.Second)}, true},
+		"idle":                             {"erp", flowapi.FlowTraffic{LastCall: deployed.Add(time.Hour)}, true},
+		"idle since before the deployment": {"erp", flowapi.FlowTraffic{LastCall: deployed.Add(-time.Hour)}, false},
+		"recent calls of an unknown name":  {"gone", flowapi.FlowTraffic{Count: 1, LastCall: deployed.Add(time.Hour)}, true},
+		"idle, and the target was deleted": {"gone", flowapi.FlowTraffic{LastCall: deployed.Add(time.Hour)}, false},
 	} {
-		_, edges := build(snapshotOf(t, deployed), service.NewRegistry(), map[key]api.FlowTraffic{{connectionCall, "router", c.to}: c.traffic}, nil)
-		if got := slices.ContainsFunc(edges, func(e api.FlowEdge) bool { return e.To == "outgoing/"+c.to }); got != c.want {
+		_, edges := build(snapshotOf(t, deployed), service.NewRegistry(), map[key]flowapi.FlowTraffic{{connectionCall, "router", c.to}: c.traffic}, nil)
+		if got := slices.ContainsFunc(edges, func(e flowapi.FlowEdge) bool { return e.To == "outgoing/"+c.to }); got != c.want {
 			t.Errorf("%s: shown is %t, want %t", name, got, c.want)
 		}
 	}
@@ -54,10 +56,12 @@ func TestMapWithoutAPeerAndTheODB(t *testing.T) {
 	counter.ServiceUsed("router", "http", "erp", 0)
 	flow := New(Config{
 		Counter: counter, Nodes: peertest.New(t, "new", "old")[0].Nodes, Services: service.NewRegistry(), Snapshot: func() *odb.Snapshot { return snap },
-		Subscriptions: func(context.Context) ([]api.Subscription, error) { return nil, errors.New("the ODB is unavailable") },
-		Consumers: func(context.Context) api.Consumers {
-			status := api.ChannelStatus{Channel: "billing", Backlog: &api.ChannelBacklog{Messages: 7}}
-			return api.Consumers{Channels: []api.ChannelSummary{{ChannelStatus: status}}}
+		Subscriptions: func(context.Context) ([]topicapi.Subscription, error) {
+			return nil, errors.New("the ODB is unavailable")
+		},
+		Consumers: func(context.Context) channelapi.Consumers {
+			status := channelapi.ChannelStatus{Channel: "billing", Backlog: &channelapi.ChannelBacklog{Messages: 7}}
+			return channelapi.Consumers{Channels: []channelapi.ChannelSummary{{ChannelStatus: status}}}
 		},
 	}).Flow(t.Context())
 	if c := flow.Coverage; c.Nodes != 1 || c.Of != 2 || !slices.Equal(c.Missing, []string{"old"}) {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/ops/autobackup"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,11 +22,11 @@ func (l *ledger) readBackupSchedules(ctx context.Context, cfg *Config, snap *odb
 // observeBackupSchedules reports the most serious problem of each enabled schedule.
 func (e *evaluation) observeBackupSchedules() {
 	if e.ledger.schedulesUnknown {
-		e.skip(odbUnreadable, api.ConditionBackupFailed)
+		e.skip(odbUnreadable, healthapi.ConditionBackupFailed)
 		return
 	}
 	for _, s := range e.ledger.schedules {
-		o := observe(api.ConditionBackupFailed, "backup", s.Name, "")
+		o := observe(healthapi.ConditionBackupFailed, "backup", s.Name, "")
 		switch {
 		case !s.Enabled:
 			continue

@@ -4,7 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -14,23 +15,23 @@ func TestBackupScheduleFindings(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	enabled := func(results api.BackupResults) api.BackupSchedule {
-		return api.BackupSchedule{Name: "nightly", Enabled: true, BackupResults: results}
+	enabled := func(results backupapi.BackupResults) backupapi.BackupSchedule {
+		return backupapi.BackupSchedule{Name: "nightly", Enabled: true, BackupResults: results}
 	}
 	for _, tc := range []struct {
-		schedule api.BackupSchedule
+		schedule backupapi.BackupSchedule
 		want     string // in the message and detail; empty if there is no finding
 	}{
-		{enabled(api.BackupResults{Last: &api.VerifiedBackup{}, Test: &api.RestoreTest{}}), ""},
-		{api.BackupSchedule{Paused: true, BackupResults: api.BackupResults{Failures: 1}}, ""},
-		{api.BackupSchedule{Enabled: true, Paused: true}, "is paused"},
-		{enabled(api.BackupResults{Failures: 2, Error: "cause", Test: &api.RestoreTest{Error: "other"}}), "backup of schedule nightly failed. cause"},
-		{enabled(api.BackupResults{Test: &api.RestoreTest{Error: "cause"}}), "test restore of backup schedule nightly failed. cause"},
-		{enabled(api.BackupResults{Test: &api.RestoreTest{Error: "cause", Skipped: true}}), "was skipped. cause"},
-		{enabled(api.BackupResults{Last: &api.VerifiedBackup{Warning: "cause"}}), "with a warning. cause"},
+		{enabled(backupapi.BackupResults{Last: &backupapi.VerifiedBackup{}, Test: &backupapi.RestoreTest{}}), ""},
+		{backupapi.BackupSchedule{Paused: true, BackupResults: backupapi.BackupResults{Failures: 1}}, ""},
+		{backupapi.BackupSchedule{Enabled: true, Paused: true}, "is paused"},
+		{enabled(backupapi.BackupResults{Failures: 2, Error: "cause", Test: &backupapi.RestoreTest{Error: "other"}}), "backup of schedule nightly failed. cause"},
+		{enabled(backupapi.BackupResults{Test: &backupapi.RestoreTest{Error: "cause"}}), "test restore of backup schedule nightly failed. cause"},
+		{enabled(backupapi.BackupResults{Test: &backupapi.RestoreTest{Error: "cause", Skipped: true}}), "was skipped. cause"},
+		{enabled(backupapi.BackupResults{Last: &backupapi.VerifiedBackup{Warning: "cause"}}), "with a warning. cause"},
 	} {
 		e := newEvaluation("prod", snap)
-		e.ledger.schedules = []api.BackupSchedule{tc.schedule}
+		e.ledger.schedules = []backupapi.BackupSchedule{tc.schedule}
 		e.observeBackupSchedules()
 		got := ""
 		for _, f := range e.findings {
@@ -43,7 +44,7 @@ func TestBackupScheduleFindings(t *testing.T) {
 
 	e := newEvaluation("prod", snap)
 	e.ledger.schedulesUnknown = true
-	if e.observeBackupSchedules(); WhyUnchecked(e.gaps, api.ConditionBackupFailed, "backup/nightly") == "" {
+	if e.observeBackupSchedules(); WhyUnchecked(e.gaps, healthapi.ConditionBackupFailed, "backup/nightly") == "" {
 		t.Error("without the ODB, the condition counts as checked, which would resolve its alerts")
 	}
 }

@@ -11,16 +11,17 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/certificates"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb/keypair"
 )
 
 // Certificates is the part of [certificates.Manager] that health reads.
 type Certificates interface {
 	InUse() []certificates.Served
-	Configured() []api.ConfiguredCertificate
+	Configured() []base.ConfiguredCertificate
 	FileProblem() string
 }
 
@@ -73,7 +74,7 @@ func (m *Monitor) ownCertificates(rules ruleSet) (expiring []certificate) {
 	return expiring
 }
 
-func configured(c api.ConfiguredCertificate) certificate {
+func configured(c base.ConfiguredCertificate) certificate {
 	noun := "certificate"
 	if c.Type == "pgp" {
 		noun = "PGP key"
@@ -89,7 +90,7 @@ func (c certificate) observe(now time.Time) observation {
 	if !now.Before(c.Until) {
 		verb = "expired"
 	}
-	o := observe(api.ConditionCertificate, c.Kind, c.Name, fmt.Sprintf("%s %s on %s.", c.Title, verb, c.Until.UTC().Format("2006-01-02 15:04 UTC")))
+	o := observe(healthapi.ConditionCertificate, c.Kind, c.Name, fmt.Sprintf("%s %s on %s.", c.Title, verb, c.Until.UTC().Format("2006-01-02 15:04 UTC")))
 	o.Value, o.Detail = math.Floor(100*float64(c.Until.Sub(now))/float64(day))/100, c.Hint
 	o.crossed = func(days float64) time.Time {
 		return instant.Latest(c.From, c.Until.Add(-time.Duration(min(days, 36500)*float64(day))))
@@ -133,9 +134,9 @@ func (e *evaluation) skipUnusableCertificates() {
 			def, _ := e.snap.Get(p.Kind, p.Name)
 			hasCertificate := p.Kind == kindCertificate || bytes.Contains(def.Spec, []byte("BEGIN CERTIFICATE"))
 			object := p.Kind + "/" + p.Name
-			if p.Condition == api.ConditionInactive && hasCertificate && !skipped[object] && !e.holds(api.ConditionCertificate, p.Kind, p.Name) {
+			if p.Condition == healthapi.ConditionInactive && hasCertificate && !skipped[object] && !e.holds(healthapi.ConditionCertificate, p.Kind, p.Name) {
 				skipped[object] = true
-				e.skipObject(object, object+" is not active", api.ConditionCertificate)
+				e.skipObject(object, object+" is not active", healthapi.ConditionCertificate)
 			}
 		}
 	}

@@ -8,9 +8,10 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/certificates"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,7 +19,7 @@ type plainTraffic struct{}
 
 func (plainTraffic) InUse() []certificates.Served { return nil }
 
-func (plainTraffic) Configured() []api.ConfiguredCertificate { return nil }
+func (plainTraffic) Configured() []base.ConfiguredCertificate { return nil }
 
 func (plainTraffic) FileProblem() string { return "" }
 
@@ -42,7 +43,7 @@ func TestUnusableCertificateIsCriticalWithHTTPSOnly(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	inactive := func(kind, name string) []problem {
-		return []problem{{api.ConditionInactive, odb.Problem{Kind: kind, Name: name, Reason: "unusable"}}}
+		return []problem{{healthapi.ConditionInactive, odb.Problem{Kind: kind, Name: name, Reason: "unusable"}}}
 	}
 	expiring := func(left time.Duration, served bool) []certificate {
 		return []certificate{{Kind: kindCertificate, Name: "shop", Until: now.Add(left), Served: served}}
@@ -73,7 +74,7 @@ func TestUnusableCertificateIsCriticalWithHTTPSOnly(t *testing.T) {
 			e.now, e.nodes = now, new(peerCache).resolve([]peer.Reply[report]{reply("a", c.report, nil)}, now)
 			e.observeProblems()
 			e.observeCertificates()
-			if len(e.findings) != 1 || (e.findings[0].Severity == api.HealthCritical) != (c.critical && httpsOnly) {
+			if len(e.findings) != 1 || (e.findings[0].Severity == healthapi.HealthCritical) != (c.critical && httpsOnly) {
 				t.Errorf("%s, %s: got %+v, want one finding, critical: %t", name, balancer, e.findings, c.critical && httpsOnly)
 			}
 			var unchecked, want []string

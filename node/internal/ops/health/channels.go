@@ -6,10 +6,11 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -27,7 +28,7 @@ func (e *evaluation) observeConnections() {
 				continue
 			}
 			if first, ok := down[c.Name]; !ok || c.Since.Before(first.Since) {
-				o := observe(api.ConditionConnectionDown, "outgoing", c.Name, "")
+				o := observe(healthapi.ConditionConnectionDown, "outgoing", c.Name, "")
 				o.Since, o.Detail, o.Cause = c.Since, c.LastError, c.Cause
 				down[c.Name] = o
 			}
@@ -39,7 +40,7 @@ func (e *evaluation) observeConnections() {
 		if len(nodes[name]) < e.reporting() {
 			e.witnesses["outgoing/"+name] = nodes[name]
 		}
-		if !e.holds(api.ConditionInactive, "outgoing", name) {
+		if !e.holds(healthapi.ConditionInactive, "outgoing", name) {
 			e.add(o)
 		}
 		if e.holds(o.Condition, o.Kind, name) {
@@ -95,12 +96,12 @@ func (e *evaluation) observeChannels() {
 
 // channelDown reports whether a channel consumes nothing, or fails to on some nodes.
 func (e *evaluation) channelDown(name string, all []consumer.Observation) (observation, bool) {
-	var statuses []api.ChannelStatus
+	var statuses []channelapi.ChannelStatus
 	var failedOn, reasons []string
-	o := observe(api.ConditionChannelDown, "channel", name, fmt.Sprintf("Channel %s is not consuming messages.", name))
+	o := observe(healthapi.ConditionChannelDown, "channel", name, fmt.Sprintf("Channel %s is not consuming messages.", name))
 	for _, c := range all {
 		if consumer.IsThrottled(c.ChannelStatus) {
-			c.State, c.InFlight, c.Waiting = api.ChannelUp, 0, 0
+			c.State, c.InFlight, c.Waiting = channelapi.ChannelUp, 0, 0
 			if e.now.Sub(c.Since) > throttleGrace {
 				reasons = appendNew(reasons, c.Reason)
 			}
@@ -114,15 +115,15 @@ func (e *evaluation) channelDown(name string, all []consumer.Observation) (obser
 		}
 	}
 	if len(all) < e.reporting() { // nodes omit a channel that is up and idle
-		statuses = append(statuses, api.ChannelStatus{Channel: name, State: api.ChannelUp})
+		statuses = append(statuses, channelapi.ChannelStatus{Channel: name, State: channelapi.ChannelUp})
 	}
 	sum := consumer.Summarize(statuses)[0]
 	o.Detail = strings.Join(reasons, "; ")
 	switch {
-	case sum.State == api.ChannelUp && len(failedOn) > 0:
+	case sum.State == channelapi.ChannelUp && len(failedOn) > 0:
 		o.Message, o.minor = fmt.Sprintf("Channel %s is not consuming messages%s.", name, e.onNodes(failedOn)), true
 		return o, true
-	case sum.State == api.ChannelUp:
+	case sum.State == channelapi.ChannelUp:
 		o.Message, o.minor = fmt.Sprintf("Channel %s has messages that it cannot consume.", name), true
 		return o, len(reasons) > 0
 	case len(failedOn) > 0:
@@ -141,7 +142,7 @@ func (e *evaluation) explains(spec *odb.ChannelSpec, o observation) bool {
 		})
 	}
 	online := slices.ContainsFunc(e.nodes, func(n nodeReport) bool { return n.reported && n.Rotation == odb.Online })
-	hidden := o.Since.IsZero() && slices.ContainsFunc(e.nodes, func(n nodeReport) bool { return !n.reported && !e.holds(api.ConditionNodeDown, kindNode, n.Name) })
+	hidden := o.Since.IsZero() && slices.ContainsFunc(e.nodes, func(n nodeReport) bool { return !n.reported && !e.holds(healthapi.ConditionNodeDown, kindNode, n.Name) })
 	return !online || hidden || slices.ContainsFunc(e.connectionsDown, waitsFor)
 }
 
@@ -154,7 +155,7 @@ func (e *evaluation) observeSilence(name string, spec *odb.ChannelSpec, all []co
 	if since.IsZero() || e.now.Sub(lastMessage) < spec.ExpectEvery.Std() {
 		return
 	}
-	o := observe(api.ConditionChannelSilent, "channel", name, fmt.Sprintf("Channel %s has received no message since %s, but expects one every %s.",
+	o := observe(healthapi.ConditionChannelSilent, "channel", name, fmt.Sprintf("Channel %s has received no message since %s, but expects one every %s.",
 		name, since.UTC().Format(time.RFC3339), spec.ExpectEvery))
 	o.Since, o.explained = since.Add(spec.ExpectEvery.Std()), down
 	e.add(o)

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/storage/raftgroup"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb/shellword"
 )
 
@@ -23,7 +23,7 @@ func (e *evaluation) observeDifferences() {
 			nodes, tables = append(nodes, d.Node), append(tables, d.Tables...)
 			continue
 		}
-		o := observe(api.ConditionODB, "node", d.Node, fmt.Sprintf("The ODB replica on %s differs from the majority in %s.", d.Node, strings.Join(d.Tables, ", ")))
+		o := observe(healthapi.ConditionODB, "node", d.Node, fmt.Sprintf("The ODB replica on %s differs from the majority in %s.", d.Node, strings.Join(d.Tables, ", ")))
 		o.Detail = "replace it with the majority's copy: signalbox odb repair " + shellword.Quote(d.Node)
 		o.Cause = base.NewCause(base.CauseReplicaDiffers)
 		e.add(o)
@@ -33,7 +33,7 @@ func (e *evaluation) observeDifferences() {
 	}
 	slices.Sort(tables)
 	message := fmt.Sprintf("The ODB replicas on %s differ in %s.", strings.Join(nodes, ", "), strings.Join(slices.Compact(tables), ", "))
-	o := observe(api.ConditionODB, "node", nodes[0], message)
+	o := observe(healthapi.ConditionODB, "node", nodes[0], message)
 	o.Detail = raftgroup.NoMajorityAdvice
 	o.Cause = base.NewCause(base.CauseReplicaDiffers)
 	e.add(o)

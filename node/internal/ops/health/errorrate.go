@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/internal/traffic/throttle"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 // minFailures keeps a few failures of a rarely called object from counting as a high error rate.
@@ -96,7 +97,7 @@ func (m *Monitor) sample(rules ruleSet, connections []outgoing.Health) {
 	m.requests.sample(m.cfg.Recorder, m.cfg.Now())
 	m.failedUsers.expire(connections, m.cfg.Now())
 	m.rates.sample(m.cfg.Recorder, m.cfg.Now(), connections, func(name string) bool {
-		return rules.reports(observe(api.ConditionConnectionDown, "outgoing", name, ""))
+		return rules.reports(observe(healthapi.ConditionConnectionDown, "outgoing", name, ""))
 	})
 }
 
@@ -114,7 +115,7 @@ func (e *evaluation) observeErrorRates() {
 			continue
 		}
 		rate := percent(c.Failed, c.Total)
-		o := observe(api.ConditionErrorRate, kind, name, fmt.Sprintf("%d of %d calls of %s %s (%.0f%%) failed in the last 5 minutes.", c.Failed, c.Total, kind, name, math.Ceil(rate)))
+		o := observe(healthapi.ConditionErrorRate, kind, name, fmt.Sprintf("%d of %d calls of %s %s (%.0f%%) failed in the last 5 minutes.", c.Failed, c.Total, kind, name, math.Ceil(rate)))
 		o.Value, o.Detail = rate, c.Error
 		e.add(o)
 	}

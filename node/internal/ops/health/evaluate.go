@@ -13,6 +13,8 @@ import (
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/acmeapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -35,8 +37,8 @@ type evaluation struct {
 	absences   map[string]absence // by node name
 	drained    []string           // by a rolling restart
 	ledger     ledgerFacts
-	group      *api.ODBGroup
-	comparison *api.ODBComparison
+	group      *placementapi.ODBGroup
+	comparison *placementapi.ODBComparison
 	renewals   []acmeapi.Renewal
 	unresolved []messagelog.Count
 	counted    api.Coverage // of unresolved
@@ -51,9 +53,9 @@ type evaluation struct {
 	causes  map[string]string   // by KIND/NAME: the failing connection that it waits for
 	covered map[string]coverage // see memory.Covered
 
-	findings []api.Finding
+	findings []healthapi.Finding
 	held     map[[3]string]bool // condition, kind and name of the findings
-	gaps     []api.HealthGap
+	gaps     []healthapi.HealthGap
 }
 
 func newEvaluation(cluster string, snap *odb.Snapshot) *evaluation {
@@ -75,7 +77,7 @@ func (m *Monitor) evaluate(ctx context.Context) *result {
 	var asked sync.WaitGroup
 	asked.Go(func() { e.ledger = m.ledger.read(ctx, &m.cfg, snap, e.rules) })
 	asked.Go(func() { e.group = m.group.get(ctx, m.cfg.ODB().State == "up") })
-	if len(e.rules[api.ConditionUnresolved]) > 0 {
+	if len(e.rules[healthapi.ConditionUnresolved]) > 0 {
 		asked.Go(func() { e.unresolved, e.counted = m.cfg.Messages.Unresolved(ctx) })
 	}
 	e.nodes = m.collect(ctx, previous)
@@ -154,21 +156,21 @@ func (e *evaluation) holds(condition, kind, name string) bool {
 }
 
 // conclude dates and sorts the findings, and returns what the next evaluation needs to remember.
-func (e *evaluation) conclude() (api.ClusterHealth, memory) {
+func (e *evaluation) conclude() (healthapi.ClusterHealth, memory) {
 	after := e.before.date(e.findings, e.gaps, e.now)
 	after.Covered = e.covered
 	rank := map[string]int{}
 	for i, r := range builtIn() {
 		rank[r.Condition] = i
 	}
-	slices.SortFunc(e.findings, func(a, b api.Finding) int {
+	slices.SortFunc(e.findings, func(a, b healthapi.Finding) int {
 		return cmp.Or(
 			cmp.Compare(a.Severity, b.Severity), // critical precedes warning
 			cmp.Compare(rank[a.Condition], rank[b.Condition]), cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Rule, b.Rule),
 		)
 	})
 	after.enter(e.before, e.findings, e.now)
-	return api.ClusterHealth{
-		State: after.State, Since: after.StateSince, Findings: append([]api.Finding{}, e.findings...), Unchecked: uncheckedConditions(e.gaps), Gaps: e.gaps,
+	return healthapi.ClusterHealth{
+		State: after.State, Since: after.StateSince, Findings: append([]healthapi.Finding{}, e.findings...), Unchecked: uncheckedConditions(e.gaps), Gaps: e.gaps,
 	}, after
 }

@@ -15,6 +15,9 @@ import (
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 )
 
@@ -24,7 +27,7 @@ type history struct {
 	now   time.Time
 	peers peerCache
 	last  memory
-	group *api.ODBGroup
+	group *placementapi.ODBGroup
 
 	counted  api.Coverage
 	absences map[string]absence
@@ -38,7 +41,7 @@ func reply(name string, r report, err error) peer.Reply[report] {
 }
 
 // expect evaluates after a delay. Each wanted finding is "RULE NAME".
-func (h *history) expect(delay time.Duration, replies []peer.Reply[report], want ...string) api.ClusterHealth {
+func (h *history) expect(delay time.Duration, replies []peer.Reply[report], want ...string) healthapi.ClusterHealth {
 	h.t.Helper()
 	snap, err := odb.NewSnapshot(1, []odb.Definition{{Kind: "channel", Name: "files", Spec: []byte(`{"transport":"file","connection":"sftp","service":"load"}`)}})
 	if err != nil {
@@ -49,7 +52,7 @@ func (h *history) expect(delay time.Duration, replies []peer.Reply[report], want
 	e.now, e.before, e.group, e.nodes, e.ledger = h.now, h.last, h.group, h.peers.resolve(replies, h.now), ledgerFacts{jobsKnown: true, backupKnown: true}
 	e.counted, e.absences, e.drained = h.counted, h.absences, h.drained
 	e.run()
-	var health api.ClusterHealth
+	var health healthapi.ClusterHealth
 	health, h.last = e.conclude()
 	h.witnesses = e.witnesses
 	var got []string
@@ -98,7 +101,7 @@ func TestNodeThatStaysDownDoesNotPreventRecovery(t *testing.T) {
 	h.expect(0, []peer.Reply[report]{a, reply("b", report{Connections: sftpDown}, nil)}, "connection-down sftp")
 	down := []peer.Reply[report]{a, reply("b", report{}, syscall.ECONNREFUSED)}
 	down[1].Node.State, down[1].Node.Since = cluster.Down, h.now
-	if got := h.expect(time.Second, down, "node-down b").Unchecked; !slices.Contains(got, api.ConditionConnectionDown) {
+	if got := h.expect(time.Second, down, "node-down b").Unchecked; !slices.Contains(got, healthapi.ConditionConnectionDown) {
 		t.Errorf("unchecked are %v, want connections among them", got)
 	}
 	got := h.expect(returnGrace+time.Second, down, "node-down b")
@@ -106,7 +109,7 @@ func TestNodeThatStaysDownDoesNotPreventRecovery(t *testing.T) {
 		t.Errorf("unchecked are %v, want only the disk", got.Unchecked)
 	}
 	for object, want := range map[string]string{"node/a": "", "node/b": "node b is down"} {
-		if why := WhyUnchecked(got.Gaps, api.ConditionDisk, object); why != want {
+		if why := WhyUnchecked(got.Gaps, healthapi.ConditionDisk, object); why != want {
 			t.Errorf("the disk of %s is unchecked because %q, want %q", object, why, want)
 		}
 	}
@@ -119,12 +122,12 @@ func TestJoiningNodeIsNoOutage(t *testing.T) {
 	b := &joining[1].Node
 	b.State, b.Joining, b.Joined, b.Since = cluster.Unknown, true, h.now, h.now
 	for _, delay := range []time.Duration{time.Second, joinGrace - time.Minute} {
-		if got := h.expect(delay, joining); got.State != api.HealthOK || len(got.Unchecked) > 0 {
+		if got := h.expect(delay, joining); got.State != healthapi.HealthOK || len(got.Unchecked) > 0 {
 			t.Errorf("the cluster is %s with %v unchecked, want it healthy", got.State, got.Unchecked)
 		}
 	}
 	got := h.expect(time.Minute, joining, "node-down b").Findings[0]
-	if due := b.Joined.Add(joinGrace).Truncate(time.Millisecond); got.Severity != api.HealthWarning || !got.Since.Equal(due) {
+	if due := b.Joined.Add(joinGrace).Truncate(time.Millisecond); got.Severity != healthapi.HealthWarning || !got.Since.Equal(due) {
 		t.Errorf("a node that never starts is %s since %v, want a warning since %v", got.Severity, got.Since, due)
 	}
 }
@@ -132,17 +135,17 @@ func TestJoiningNodeIsNoOutage(t *testing.T) {
 func TestNodeThatRejectsTheRequestIsUnchecked(t *testing.T) {
 	t.Parallel()
 	h := history{t: t, now: time.Now()}
-	standby := consumer.Observation{ChannelStatus: api.ChannelStatus{Channel: "files", State: api.ChannelStandby}}
+	standby := consumer.Observation{ChannelStatus: channelapi.ChannelStatus{Channel: "files", State: channelapi.ChannelStandby}}
 	replies := []peer.Reply[report]{reply("a", report{Channels: []consumer.Observation{standby}}, nil), reply("b", report{}, &peer.Refusal{Status: http.StatusConflict})}
 	h.expect(0, replies)
-	if got, want := WhyUnchecked(h.expect(time.Minute, replies).Gaps, api.ConditionErrorRate, "service/load"), "node b is not responding"; got != want {
+	if got, want := WhyUnchecked(h.expect(time.Minute, replies).Gaps, healthapi.ConditionErrorRate, "service/load"), "node b is not responding"; got != want {
 		t.Errorf("the error rate is unchecked because %q, want %q", got, want)
 	}
 }
 
 func TestEffectIsOmittedUnlessItPredatesItsCause(t *testing.T) {
 	t.Parallel()
-	failed := []consumer.Observation{{ChannelStatus: api.ChannelStatus{Channel: "files", State: api.ChannelDown}, Failure: "no such folder"}}
+	failed := []consumer.Observation{{ChannelStatus: channelapi.ChannelStatus{Channel: "files", State: channelapi.ChannelDown}, Failure: "no such folder"}}
 	alone, both := []peer.Reply[report]{reply("a", report{Channels: failed}, nil)}, []peer.Reply[report]{reply("a", report{Channels: failed, Connections: sftpDown}, nil)}
 	h := history{t: t, now: time.Now()}
 	h.expect(0, alone, "channel-down files")
@@ -154,8 +157,8 @@ func TestEffectIsOmittedUnlessItPredatesItsCause(t *testing.T) {
 
 func TestMissingWitnessIsAWarning(t *testing.T) {
 	t.Parallel()
-	h := history{t: t, now: time.Now(), group: &api.ODBGroup{Majority: true, Members: []api.ODBMember{{Name: "a", Answers: true}, {Name: "w", Witness: true}}}}
-	if got := h.expect(0, []peer.Reply[report]{reply("a", report{}, nil)}, "odb prod"); got.State != api.HealthWarning {
+	h := history{t: t, now: time.Now(), group: &placementapi.ODBGroup{Majority: true, Members: []placementapi.ODBMember{{Name: "a", Answers: true}, {Name: "w", Witness: true}}}}
+	if got := h.expect(0, []peer.Reply[report]{reply("a", report{}, nil)}, "odb prod"); got.State != healthapi.HealthWarning {
 		t.Errorf("got %+v, want a warning", got)
 	}
 }
@@ -163,11 +166,11 @@ func TestMissingWitnessIsAWarning(t *testing.T) {
 func TestThrottledChannelIsNotDown(t *testing.T) {
 	t.Parallel()
 	h := history{t: t, now: time.Now()}
-	status := api.ChannelStatus{Channel: "files", State: api.ChannelPaused, Since: h.now, Waiting: 1, Cause: base.NewCause(base.CauseThrottled)}
+	status := channelapi.ChannelStatus{Channel: "files", State: channelapi.ChannelPaused, Since: h.now, Waiting: 1, Cause: base.NewCause(base.CauseThrottled)}
 	replies := []peer.Reply[report]{reply("a", report{Channels: []consumer.Observation{{ChannelStatus: status}}}, nil)}
 	h.expect(time.Minute, replies)
 	h.expect(time.Minute, replies)
-	if got := h.expect(throttleGrace, replies, "channel-down files"); got.State != api.HealthWarning {
+	if got := h.expect(throttleGrace, replies, "channel-down files"); got.State != healthapi.HealthWarning {
 		t.Errorf("got %+v, want a warning", got)
 	}
 }

@@ -5,14 +5,14 @@ import (
 	"strings"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 const odbUnreadable = "the ODB cannot be read"
 
 // WhyUnchecked returns why a condition could not be evaluated for an object, given as KIND/NAME.
 // It is empty if the absence of a finding means that the condition does not hold.
-func WhyUnchecked(gaps []api.HealthGap, condition, object string) string {
+func WhyUnchecked(gaps []healthapi.HealthGap, condition, object string) string {
 	var reasons []string
 	for _, g := range gaps {
 		if slices.Contains(g.Conditions, condition) && (g.Object == "" || g.Object == object) {
@@ -23,7 +23,7 @@ func WhyUnchecked(gaps []api.HealthGap, condition, object string) string {
 }
 
 // uncheckedConditions returns the sorted conditions that have a gap.
-func uncheckedConditions(gaps []api.HealthGap) (all []string) {
+func uncheckedConditions(gaps []healthapi.HealthGap) (all []string) {
 	for _, g := range gaps {
 		all = append(all, g.Conditions...)
 	}
@@ -37,7 +37,7 @@ func (e *evaluation) skip(reason string, conditions ...string) {
 }
 
 func (e *evaluation) skipObject(object, reason string, conditions ...string) {
-	gap := api.HealthGap{Object: object, Reason: reason}
+	gap := healthapi.HealthGap{Object: object, Reason: reason}
 	for _, c := range conditions {
 		if len(e.rules[c]) > 0 {
 			gap.Conditions = appendNew(gap.Conditions, c)

@@ -6,7 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/placementapi"
 )
 
 // groupEvery is how often a complete replica group is checked, which costs a request per member.
@@ -15,13 +15,13 @@ const groupEvery = 15 * time.Second
 // groupWatcher reads the ODB's replica group in its own goroutine, because that can take longer
 // than an evaluation may when a member hangs.
 type groupWatcher struct {
-	read     func(context.Context) *api.ODBGroup
+	read     func(context.Context) *placementapi.ODBGroup
 	requests chan chan struct{} // each is closed when the group has been read
 	last     atomic.Pointer[groupState]
 }
 
 type groupState struct {
-	group *api.ODBGroup // nil unless the nodes replicate the ODB
+	group *placementapi.ODBGroup // nil unless the nodes replicate the ODB
 	at    time.Time
 }
 
@@ -38,7 +38,7 @@ func (w *groupWatcher) run(ctx context.Context) {
 }
 
 // get returns the group, or the last known one if it cannot be read before ctx ends.
-func (w *groupWatcher) get(ctx context.Context, odbUp bool) *api.ODBGroup {
+func (w *groupWatcher) get(ctx context.Context, odbUp bool) *placementapi.ODBGroup {
 	if s := w.last.Load(); s != nil && odbUp && isComplete(s.group) && time.Since(s.at) < groupEvery {
 		return s.group
 	}
@@ -57,6 +57,6 @@ func (w *groupWatcher) get(ctx context.Context, odbUp bool) *api.ODBGroup {
 	return nil
 }
 
-func isComplete(g *api.ODBGroup) bool {
-	return g == nil || g.Majority && !slices.ContainsFunc(g.Members, func(m api.ODBMember) bool { return !m.Answers || m.Stopped != "" })
+func isComplete(g *placementapi.ODBGroup) bool {
+	return g == nil || g.Majority && !slices.ContainsFunc(g.Members, func(m placementapi.ODBMember) bool { return !m.Answers || m.Stopped != "" })
 }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb/textlimit"
 )
@@ -37,12 +37,12 @@ func (f *inputFacts) read(ctx context.Context, cfg *Config, readable bool) {
 
 func (e *evaluation) observeInputs() {
 	if e.ledger.inputs.unreadable && len(e.ledger.inputs.byService) > 0 {
-		e.skip(odbUnreadable, api.ConditionInputChanged)
+		e.skip(odbUnreadable, healthapi.ConditionInputChanged)
 		return
 	}
 	for name, c := range e.ledger.inputs.byService {
 		if e.hasService(name) {
-			o := observe(api.ConditionInputChanged, "service", name, fmt.Sprintf("The input of service %s lacks expected fields.", name))
+			o := observe(healthapi.ConditionInputChanged, "service", name, fmt.Sprintf("The input of service %s lacks expected fields.", name))
 			fields := strings.ReplaceAll(strings.Join(c.Missing, ", "), `\.`, ".")
 			o.Cause = base.NewCause(base.CauseFieldsMissing, "fields", textlimit.Bytes(fields, maxDetailLen))
 			o.Detail = "missing: " + fields + "; repair the mapping under Integrations, or correct the input, and resend it"

@@ -7,13 +7,14 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
 
 func (e *evaluation) observeJobs() {
 	if !e.ledger.jobsKnown {
-		e.skip(odbUnreadable, api.ConditionJobFailed, api.ConditionJobLate)
+		e.skip(odbUnreadable, healthapi.ConditionJobFailed, healthapi.ConditionJobLate)
 		return
 	}
 	if e.ledger.jobs == nil {
@@ -47,7 +48,7 @@ func (e *evaluation) observeFailure(j *outlook.Job) {
 		e.observeUndecidedRuns(j)
 		return
 	}
-	o := observe(api.ConditionJobFailed, "job", j.Name, fmt.Sprintf("The last run of job %s failed.", j.Name))
+	o := observe(healthapi.ConditionJobFailed, "job", j.Name, fmt.Sprintf("The last run of job %s failed.", j.Name))
 	switch {
 	case state.Paused && state.By == "":
 		o.Message = fmt.Sprintf("Job %s was paused after %s.", j.Name, plural(int64(state.Failures), "failed run"))
@@ -68,7 +69,7 @@ func (e *evaluation) observeUndecidedRuns(j *outlook.Job) {
 	if len(runs) == 0 {
 		return
 	}
-	o := observe(api.ConditionJobFailed, "job", j.Name, fmt.Sprintf("Job %s has %s with an unknown outcome.", j.Name, plural(int64(len(runs)), "run")))
+	o := observe(healthapi.ConditionJobFailed, "job", j.Name, fmt.Sprintf("Job %s has %s with an unknown outcome.", j.Name, plural(int64(len(runs)), "run")))
 	o.Value, o.Since, o.Cause = float64(len(runs)), runs[0].Finished, base.NewCause(base.CauseJobRunUnknown)
 	o.Detail = "a node failed during the run; check the remote system, then retry or dismiss the run in To do"
 	e.add(o)
@@ -87,7 +88,7 @@ func (e *evaluation) unscheduled(j *outlook.Job) (time.Time, bool) {
 
 func (e *evaluation) jobLate(name string, due time.Time, code, why string) observation {
 	late := e.now.Sub(due).Truncate(time.Second)
-	o := observe(api.ConditionJobLate, "job", name, fmt.Sprintf("Job %s was due %s ago and has not started.", name, odb.Duration(late)))
+	o := observe(healthapi.ConditionJobLate, "job", name, fmt.Sprintf("Job %s was due %s ago and has not started.", name, odb.Duration(late)))
 	o.Value, o.Detail, o.Cause = late.Seconds(), why, base.NewCause(code)
 	o.crossed = func(threshold float64) time.Time { return due.Add(time.Duration(threshold * float64(time.Second))) }
 	return o

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
@@ -43,7 +43,7 @@ type ledgerFacts struct {
 	backedUp    bool
 	backupDue   time.Time // the last backup, or else the creation of the cluster; zero if no backup is needed
 
-	schedules        []api.BackupSchedule
+	schedules        []backupapi.BackupSchedule
 	schedulesUnknown bool
 
 	signIns    signInFacts

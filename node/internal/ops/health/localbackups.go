@@ -5,7 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 )
 
@@ -28,7 +28,7 @@ func (e *evaluation) observeLocalBackups() {
 	}
 }
 
-func (e *evaluation) isLocal(s api.BackupSchedule) bool {
+func (e *evaluation) isLocal(s backupapi.BackupSchedule) bool {
 	to, ok := odb.Find[*odb.OutgoingSpec](e.snap, "outgoing", s.Connection)
 	if !ok || to.Type != "folder" {
 		return false

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 // memoryLifetime is the longest gap between two evaluations across which a finding counts as
@@ -23,7 +23,7 @@ type memory struct {
 	Covered map[string]coverage `json:"covered,omitempty"` // by [memoryKey]
 }
 
-func memoryKey(f api.Finding) string {
+func memoryKey(f healthapi.Finding) string {
 	return f.Condition + "/" + f.Rule + "/" + f.Kind + "/" + f.Name
 }
 
@@ -51,7 +51,7 @@ func newestMemory(own *result, nodes []nodeReport) memory {
 }
 
 // knows reports whether any rule had a finding of the same condition and object.
-func (m memory) knows(f api.Finding) bool {
+func (m memory) knows(f healthapi.Finding) bool {
 	for key := range m.Since {
 		if strings.HasPrefix(key, f.Condition+"/") && strings.HasSuffix(key, "/"+f.Kind+"/"+f.Name) {
 			return true
@@ -61,14 +61,14 @@ func (m memory) knows(f api.Finding) bool {
 }
 
 // isEstablished reports whether a finding has held long enough to have fired an alert.
-func (m memory) isEstablished(f api.Finding, now time.Time) bool {
+func (m memory) isEstablished(f healthapi.Finding, now time.Time) bool {
 	since, known := m.Since[memoryKey(f)]
 	return known && now.Sub(since).Seconds() >= max(f.ForSeconds, startGrace.Seconds())
 }
 
 // date sets the start of each finding: the remembered one, else that of its source, else now.
 // The returned memory also retains the findings that could not be checked.
-func (m memory) date(findings []api.Finding, gaps []api.HealthGap, now time.Time) memory {
+func (m memory) date(findings []healthapi.Finding, gaps []healthapi.HealthGap, now time.Time) memory {
 	next := memory{Since: make(map[string]time.Time, len(findings))}
 	for key, since := range m.Since {
 		condition, rest, _ := strings.Cut(key, "/")
@@ -94,8 +94,8 @@ func (m memory) date(findings []api.Finding, gaps []api.HealthGap, now time.Time
 func isFuture(since, now time.Time) bool { return since.Sub(now) > time.Minute }
 
 // enter sets the cluster's state from sorted findings.
-func (m *memory) enter(before memory, findings []api.Finding, now time.Time) {
-	m.State, m.StateSince = api.HealthOK, now.UTC().Truncate(time.Millisecond)
+func (m *memory) enter(before memory, findings []healthapi.Finding, now time.Time) {
+	m.State, m.StateSince = healthapi.HealthOK, now.UTC().Truncate(time.Millisecond)
 	if len(findings) > 0 {
 		m.State = findings[0].Severity
 	}

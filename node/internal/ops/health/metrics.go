@@ -6,7 +6,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 // scrapeCache limits how often scrapes cause an evaluation.
@@ -45,7 +45,7 @@ func (m *Monitor) Collect(to chan<- prometheus.Metric) {
 	for labels, n := range counts {
 		to <- prometheus.MustNewConstMetric(findingsDesc, prometheus.GaugeValue, n, labels[:]...)
 	}
-	state := map[string]float64{api.HealthWarning: 1, api.HealthCritical: 2}[h.State]
+	state := map[string]float64{healthapi.HealthWarning: 1, healthapi.HealthCritical: 2}[h.State]
 	to <- prometheus.MustNewConstMetric(stateDesc, prometheus.GaugeValue, state)
 	to <- prometheus.MustNewConstMetric(uncheckedDesc, prometheus.GaugeValue, float64(len(h.Unchecked)))
 }

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/telemetry/messagelog"
@@ -19,6 +18,11 @@ import (
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/acmeapi"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -45,10 +49,10 @@ type Config struct {
 	Snapshot   func() *odb.Snapshot
 	Nodes      *peer.Nodes
 	Store      Store
-	ODB        func() api.Part                     // as this node sees it, without I/O
-	Group      func(context.Context) *api.ODBGroup // nil unless the nodes replicate the ODB
-	Comparison func() *api.ODBComparison           // of the ODB's replicas, without I/O; nil if there was none
-	Redis      func() *api.Part
+	ODB        func() statusapi.Part                        // as this node sees it, without I/O
+	Group      func(context.Context) *placementapi.ODBGroup // nil unless the nodes replicate the ODB
+	Comparison func() *placementapi.ODBComparison           // of the ODB's replicas, without I/O; nil if there was none
+	Redis      func() *statusapi.Part
 	Now        func() time.Time // the node's clock
 	Parts      func() []any     // of the node; those with a Problems method are read
 	Recorder   *stats.Recorder
@@ -61,8 +65,8 @@ type Config struct {
 	Renewals   func() []acmeapi.Renewal // of the automatic certificates, without I/O
 	Control    func() *tls.Certificate
 	Authority  func() *x509.Certificate
-	Deliveries func() []Delivery                              // the latest of each notifier on this node
-	LastBackup func(context.Context) (*api.LastBackup, error) // nil if there was none
+	Deliveries func() []Delivery                                    // the latest of each notifier on this node
+	LastBackup func(context.Context) (*backupapi.LastBackup, error) // nil if there was none
 }
 
 // Monitor evaluates the health of the cluster on demand. It is safe for concurrent use.
@@ -90,7 +94,7 @@ type Monitor struct {
 
 // result is one evaluation. It never changes.
 type result struct {
-	health    api.ClusterHealth
+	health    healthapi.ClusterHealth
 	memory    memory
 	reports   map[string]datedReport // the latest of each node, by ID
 	witnesses map[string][]string
@@ -146,9 +150,9 @@ func (m *Monitor) Run(ctx context.Context) error {
 // Check returns all findings, one per rule and object. Concurrent callers share one evaluation,
 // and must not modify the result. If ctx ends first or the node stops, Check returns the previous
 // findings with every condition unchecked.
-func (m *Monitor) Check(ctx context.Context) api.ClusterHealth { return m.check(ctx, cacheFor) }
+func (m *Monitor) Check(ctx context.Context) healthapi.ClusterHealth { return m.check(ctx, cacheFor) }
 
-func (m *Monitor) check(ctx context.Context, maxAge time.Duration) api.ClusterHealth {
+func (m *Monitor) check(ctx context.Context, maxAge time.Duration) healthapi.ClusterHealth {
 	ctx, cancel := context.WithTimeout(ctx, 2*timeout+cacheFor) // an evaluation in progress may be of an earlier revision
 	defer cancel()
 	start, snap := time.Now(), m.cfg.Snapshot()
@@ -171,16 +175,16 @@ func (m *Monitor) check(ctx context.Context, maxAge time.Duration) api.ClusterHe
 }
 
 // unchecked returns the findings of an outdated result, which may be nil.
-func unchecked(last *result) api.ClusterHealth {
-	h := api.ClusterHealth{State: api.HealthOK, Findings: []api.Finding{}}
+func unchecked(last *result) healthapi.ClusterHealth {
+	h := healthapi.ClusterHealth{State: healthapi.HealthOK, Findings: []healthapi.Finding{}}
 	if last != nil {
 		h = last.health
 	}
-	gap := api.HealthGap{Reason: "the health check did not finish in time"}
+	gap := healthapi.HealthGap{Reason: "the health check did not finish in time"}
 	for _, r := range builtIn() {
 		gap.Conditions = append(gap.Conditions, r.Condition)
 	}
-	h.Unchecked, h.Gaps = gap.Conditions, []api.HealthGap{gap}
+	h.Unchecked, h.Gaps = gap.Conditions, []healthapi.HealthGap{gap}
 	return h
 }
 
@@ -207,11 +211,13 @@ func (m *Monitor) latest() *result {
 
 // Summary is [Monitor.Check] for display: if several rules report the same condition of an object,
 // it has only the most severe finding, and it omits the findings beyond a size limit.
-func (m *Monitor) Summary(ctx context.Context) api.ClusterHealth { return summarize(m.Check(ctx)) }
+func (m *Monitor) Summary(ctx context.Context) healthapi.ClusterHealth {
+	return summarize(m.Check(ctx))
+}
 
-func summarize(h api.ClusterHealth) api.ClusterHealth {
+func summarize(h healthapi.ClusterHealth) healthapi.ClusterHealth {
 	seen := map[[3]string]bool{}
-	h.Findings = slices.DeleteFunc(slices.Clone(h.Findings), func(f api.Finding) bool {
+	h.Findings = slices.DeleteFunc(slices.Clone(h.Findings), func(f healthapi.Finding) bool {
 		key := [3]string{f.Condition, f.Kind, f.Name}
 		repeated := seen[key]
 		seen[key] = true
@@ -224,4 +230,4 @@ func summarize(h api.ClusterHealth) api.ClusterHealth {
 }
 
 // Rules returns the effective rules of the configuration that this node runs.
-func (m *Monitor) Rules() []api.AlertRule { return Rules(m.cfg.Snapshot()) }
+func (m *Monitor) Rules() []alertapi.AlertRule { return Rules(m.cfg.Snapshot()) }

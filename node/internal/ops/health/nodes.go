@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -33,19 +33,19 @@ func (e *evaluation) observeNodes() {
 		switch {
 		case e.observeAbsence(n):
 		case e.isUnseen(n):
-			e.skipObject(kindNode+"/"+n.Name, n.Why, api.ConditionNodeDown)
+			e.skipObject(kindNode+"/"+n.Name, n.Why, healthapi.ConditionNodeDown)
 		case n.State != cluster.Up:
 			e.add(nodeDown(n))
 		case n.Rotation == odb.Maintenance:
-			e.add(observe(api.ConditionNodeDrained, kindNode, n.Name, fmt.Sprintf("Node %s is in maintenance.", n.Name)))
+			e.add(observe(healthapi.ConditionNodeDrained, kindNode, n.Name, fmt.Sprintf("Node %s is in maintenance.", n.Name)))
 		case n.Rotation == odb.Draining:
-			e.add(observe(api.ConditionNodeDrained, kindNode, n.Name, fmt.Sprintf("Node %s is drained and accepts no new work.", n.Name)))
+			e.add(observe(healthapi.ConditionNodeDrained, kindNode, n.Name, fmt.Sprintf("Node %s is drained and accepts no new work.", n.Name)))
 		}
 		if !n.reported {
 			e.skipNode(n)
 		} else if n.Disk.Total() > 0 {
 			used := percent(n.Disk.Used, n.Disk.Total())
-			o := observe(api.ConditionDisk, kindNode, n.Name, fmt.Sprintf("The disk of node %s is %.0f%% full.", n.Name, math.Floor(used)))
+			o := observe(healthapi.ConditionDisk, kindNode, n.Name, fmt.Sprintf("The disk of node %s is %.0f%% full.", n.Name, math.Floor(used)))
 			o.Value, o.Detail = used, fmt.Sprintf("%.1f GiB free", float64(n.Disk.Free)/(1<<30))
 			e.add(o)
 		}
@@ -69,7 +69,7 @@ func nodeDown(n nodeReport) observation {
 	if n.State != cluster.Down {
 		state = "is not responding"
 	}
-	o := observe(api.ConditionNodeDown, kindNode, n.Name, fmt.Sprintf("Node %s %s.", n.Name, state))
+	o := observe(healthapi.ConditionNodeDown, kindNode, n.Name, fmt.Sprintf("Node %s %s.", n.Name, state))
 	o.Since, o.Detail = n.Since, n.Why
 	if n.Rotation == odb.Maintenance || n.Rotation == odb.Draining {
 		o.minor, o.NoAlert = true, true
@@ -82,18 +82,18 @@ func nodeDown(n nodeReport) observation {
 // channels only for [returnGrace], because the other nodes observe them too.
 func (e *evaluation) skipNode(n nodeReport) {
 	reason := n.whyNoReport()
-	e.skipObject(kindNode+"/"+n.Name, reason, api.ConditionDisk)
+	e.skipObject(kindNode+"/"+n.Name, reason, healthapi.ConditionDisk)
 	if n.State != cluster.Up && n.State != cluster.Down { // it may still be running; see [WhyUncheckedAlert]
-		e.skipObject(kindNode+"/"+n.Name, reason, api.ConditionConnectionDown)
+		e.skipObject(kindNode+"/"+n.Name, reason, healthapi.ConditionConnectionDown)
 	}
 	switch {
 	case n.State != cluster.Up && e.now.Sub(n.Since) > returnGrace:
 	case n.State != cluster.Up && n.previous != nil:
 		e.skip(reason, n.previous.conditions()...)
 	case n.State == cluster.Down:
-		e.skip(reason, api.ConditionCertificate, api.ConditionInactive)
+		e.skip(reason, healthapi.ConditionCertificate, healthapi.ConditionInactive)
 	default:
-		e.skip(reason, api.ConditionCertificate, api.ConditionInactive, api.ConditionConnectionDown, api.ConditionErrorRate, api.ConditionChannelDown, api.ConditionBacklog)
+		e.skip(reason, healthapi.ConditionCertificate, healthapi.ConditionInactive, healthapi.ConditionConnectionDown, healthapi.ConditionErrorRate, healthapi.ConditionChannelDown, healthapi.ConditionBacklog)
 	}
 }
 

@@ -5,15 +5,16 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 func TestMajorityWithoutLeaderHasNotLostQuorum(t *testing.T) {
 	t.Parallel()
-	members := []api.ODBMember{{Name: "a", Answers: true}, {Name: "b", Answers: true}, {Name: "c"}}
-	h := history{t: t, now: time.Now(), group: &api.ODBGroup{AwaitingLeader: true, Members: members}}
-	down := &api.Part{State: "down", Since: h.now.Add(-time.Hour)}
+	members := []placementapi.ODBMember{{Name: "a", Answers: true}, {Name: "b", Answers: true}, {Name: "c"}}
+	h := history{t: t, now: time.Now(), group: &placementapi.ODBGroup{AwaitingLeader: true, Members: members}}
+	down := &statusapi.Part{State: "down", Since: h.now.Add(-time.Hour)}
 	got := h.expect(0, []peer.Reply[report]{reply("a", report{ODB: down}, nil)}, "odb prod").Findings[0]
 	if got.Message != "The ODB has no leader." || !strings.Contains(got.Detail, "a majority of the voters responds") {
 		t.Errorf("the finding is %+v", got)

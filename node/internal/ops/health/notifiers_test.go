@@ -4,7 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -60,10 +61,10 @@ func TestLocalBackupsAreWarningsWithoutAnAlert(t *testing.T) {
 		"another one":      {"mount", true, false, false},
 	} {
 		e := newEvaluation("prod", snap)
-		last := api.BackupResults{Last: &api.VerifiedBackup{Local: tc.local}}
-		e.ledger.schedules = []api.BackupSchedule{{Name: "nightly", Connection: tc.connection, Enabled: tc.enabled, BackupResults: last}}
+		last := backupapi.BackupResults{Last: &backupapi.VerifiedBackup{Local: tc.local}}
+		e.ledger.schedules = []backupapi.BackupSchedule{{Name: "nightly", Connection: tc.connection, Enabled: tc.enabled, BackupResults: last}}
 		e.observeLocalBackups()
-		if got := len(e.findings) == 1 && e.findings[0].NoAlert && e.findings[0].Severity == api.HealthWarning; got != tc.want {
+		if got := len(e.findings) == 1 && e.findings[0].NoAlert && e.findings[0].Severity == healthapi.HealthWarning; got != tc.want {
 			t.Errorf("%s: got %+v", name, e.findings)
 		}
 	}

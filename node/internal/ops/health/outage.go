@@ -8,10 +8,11 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -106,14 +107,14 @@ func (e *evaluation) observeRejectedCredentials() {
 		}
 	}
 	for name, on := range nodes {
-		o := observe(api.ConditionCredentialsRejected, "outgoing", name, fmt.Sprintf("The credentials of connection %s are rejected%s.", name, e.onNodes(on)))
-		o.Detail, o.explained = details[name], e.holds(api.ConditionConnectionDown, "outgoing", name)
+		o := observe(healthapi.ConditionCredentialsRejected, "outgoing", name, fmt.Sprintf("The credentials of connection %s are rejected%s.", name, e.onNodes(on)))
+		o.Detail, o.explained = details[name], e.holds(healthapi.ConditionConnectionDown, "outgoing", name)
 		e.add(o)
 	}
 }
 
-func isOutage(f api.Finding) bool {
-	return f.Condition == api.ConditionConnectionDown || f.Condition == api.ConditionCredentialsRejected
+func isOutage(f healthapi.Finding) bool {
+	return f.Condition == healthapi.ConditionConnectionDown || f.Condition == healthapi.ConditionCredentialsRejected
 }
 
 // attributeOutages lists the dependents of each failing connection in its finding, and covers the findings of
@@ -165,8 +166,8 @@ func (e *evaluation) readersOf(connection string, nodes []string) map[string]boo
 
 // dependents returns the enabled channels and jobs that wait for a connection, or whose service names it
 // and can run on a node where it fails.
-func (e *evaluation) dependents(connection string, waiting map[string]bool, nodes []string) *api.Affected {
-	var a api.Affected
+func (e *evaluation) dependents(connection string, waiting map[string]bool, nodes []string) *healthapi.Affected {
+	var a healthapi.Affected
 	usesConnection := func(serviceName string) bool {
 		return slices.ContainsFunc(e.uses(serviceName), func(u service.Use) bool {
 			return u.Name == connection && u.Kind != service.UseService && u.Kind != service.UseTopic
@@ -204,12 +205,12 @@ type coverage struct {
 }
 
 // outageEffects are the conditions that a failing connection can cause.
-var outageEffects = []string{api.ConditionBacklog, api.ConditionJobFailed, api.ConditionUnresolved, api.ConditionErrorRate, api.ConditionLatency}
+var outageEffects = []string{healthapi.ConditionBacklog, healthapi.ConditionJobFailed, healthapi.ConditionUnresolved, healthapi.ConditionErrorRate, healthapi.ConditionLatency}
 
 // cover turns off the alert of a finding that a failing connection causes, until catchUpTime after its recovery.
 // The finding is still shown. One whose alert may have fired is unchanged, and so is one of an added rule.
-func (e *evaluation) cover(f api.Finding) api.Finding {
-	isBuiltIn := slices.ContainsFunc(e.rules[f.Condition], func(r api.AlertRule) bool { return r.Name == f.Rule && r.BuiltIn })
+func (e *evaluation) cover(f healthapi.Finding) healthapi.Finding {
+	isBuiltIn := slices.ContainsFunc(e.rules[f.Condition], func(r alertapi.AlertRule) bool { return r.Name == f.Rule && r.BuiltIn })
 	if !isBuiltIn || !slices.Contains(outageEffects, f.Condition) {
 		return f
 	}
@@ -222,7 +223,7 @@ func (e *evaluation) cover(f api.Finding) api.Finding {
 		c = coverage{cause, e.now}
 	case !wasCovered:
 		return f
-	case slices.ContainsFunc(e.findings, func(o api.Finding) bool { return isOutage(o) && o.Name == c.Connection && !o.NoAlert }):
+	case slices.ContainsFunc(e.findings, func(o healthapi.Finding) bool { return isOutage(o) && o.Name == c.Connection && !o.NoAlert }):
 		c.At = e.now // the node that saw the failure has restarted
 	case e.now.Sub(c.At) >= catchUpTime:
 		return f

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 // outcomeFacts counts the unknown outcomes.
@@ -35,7 +35,7 @@ func (l *ledger) readOutcomes(ctx context.Context, cfg *Config, readable bool) o
 // observeOutcomes reports the operations that wait for an operator's decision.
 func (e *evaluation) observeOutcomes() {
 	if e.ledger.outcomes.unreadable {
-		e.skip(odbUnreadable, api.ConditionUnknownOutcome)
+		e.skip(odbUnreadable, healthapi.ConditionUnknownOutcome)
 		return
 	}
 	for name, n := range e.ledger.outcomes.byService {
@@ -43,7 +43,7 @@ func (e *evaluation) observeOutcomes() {
 		if name == "" {
 			kind, subject, name = kindCluster, "Cluster", e.cluster
 		}
-		o := observe(api.ConditionUnknownOutcome, kind, name, fmt.Sprintf("%s %s has %s.", subject, name, plural(n, "unknown outcome")))
+		o := observe(healthapi.ConditionUnknownOutcome, kind, name, fmt.Sprintf("%s %s has %s.", subject, name, plural(n, "unknown outcome")))
 		o.Value, o.Detail = float64(n), "check in the remote system whether each operation happened, then record the decision; signalbox once list --lost lists them"
 		e.add(o)
 	}

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/storage/pause"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -16,16 +16,16 @@ func (e *evaluation) observePause() {
 		return
 	}
 	e.findings = slices.DeleteFunc(e.findings, e.causedByPause)
-	o := observe(api.ConditionPaused, kindCluster, e.cluster, "The cluster is paused because "+p.Reason+".")
+	o := observe(healthapi.ConditionPaused, kindCluster, e.cluster, "The cluster is paused because "+p.Reason+".")
 	o.Since, o.Cause = p.Since, pause.CauseOf(p.Reason)
 	e.add(o)
 }
 
-func (e *evaluation) causedByPause(f api.Finding) bool {
+func (e *evaluation) causedByPause(f healthapi.Finding) bool {
 	switch f.Condition {
-	case api.ConditionJobLate:
+	case healthapi.ConditionJobLate:
 		return e.snap.CheckResumed(f.Kind, f.Name) != nil
-	case api.ConditionChannelDown, api.ConditionRedis:
+	case healthapi.ConditionChannelDown, healthapi.ConditionRedis:
 		return strings.Contains(f.Detail, odb.PausedText) // nodes exchange only the reason
 	}
 	return false

@@ -7,9 +7,10 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -48,7 +49,7 @@ func (e *evaluation) limitShutdowns() {
 // does not explain the node's state.
 func (e *evaluation) observeAbsence(n nodeReport) bool {
 	a, up := e.absences[n.Name], n.State == cluster.Up
-	o := observe(api.ConditionNodeDrained, kindNode, n.Name, "")
+	o := observe(healthapi.ConditionNodeDrained, kindNode, n.Name, "")
 	if !up {
 		o = nodeDown(n)
 	}
@@ -81,7 +82,7 @@ func (e *evaluation) isUnseen(n nodeReport) bool {
 
 // mayBeFailover reports whether a restart can make the ODB or Redis unavailable on the given nodes.
 // It does not affect the other nodes' connections to a server.
-func (e *evaluation) mayBeFailover(part *api.Part, nodes []string) bool {
+func (e *evaluation) mayBeFailover(part *statusapi.Part, nodes []string) bool {
 	for _, name := range nodes {
 		if !e.isAbsent(name) && part.Kind != odb.Replicated && part.Kind != "embedded" {
 			return false
@@ -92,7 +93,7 @@ func (e *evaluation) mayBeFailover(part *api.Part, nodes []string) bool {
 
 // attributeToAbsence makes a recent finding a warning while a node restarts. The gap prevents an
 // alert that is already open from being reported as recovered.
-func (e *evaluation) attributeToAbsence(f *api.Finding) {
+func (e *evaluation) attributeToAbsence(f *healthapi.Finding) {
 	var cause absence
 	for _, n := range e.nodes {
 		if a := e.absences[n.Name]; a.Until.After(cause.Until) {
@@ -103,6 +104,6 @@ func (e *evaluation) attributeToAbsence(f *api.Finding) {
 	if !e.isAbsent(cause.Node) || e.now.Sub(since) >= failoverTime {
 		return
 	}
-	f.Severity, f.NoAlert, f.Planned, f.Message = api.HealthWarning, true, cause.work(), f.Message+" "+cause.describe()
+	f.Severity, f.NoAlert, f.Planned, f.Message = healthapi.HealthWarning, true, cause.work(), f.Message+" "+cause.describe()
 	e.skipObject(f.Kind+"/"+f.Name, "the "+cause.work()+" of node "+cause.Node+" is in progress", f.Condition)
 }

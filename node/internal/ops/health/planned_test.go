@@ -7,8 +7,10 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,10 +22,10 @@ func TestPlannedAbsence(t *testing.T) {
 		r.Node.State, r.Node.Since, r.Node.Rotation = cluster.Down, start, rotation
 		return r
 	}
-	part := func(kind, state string, age time.Duration) *api.Part {
-		return &api.Part{Kind: kind, State: state, Since: start.Add(-age)}
+	part := func(kind, state string, age time.Duration) *statusapi.Part {
+		return &statusapi.Part{Kind: kind, State: state, Since: start.Add(-age)}
 	}
-	withODB := func(name string, p *api.Part) peer.Reply[report] { return reply(name, report{ODB: p}, nil) }
+	withODB := func(name string, p *statusapi.Part) peer.Reply[report] { return reply(name, report{ODB: p}, nil) }
 	a, b := reply("a", report{}, nil), reply("b", report{}, nil)
 	const odbDown = "odb prod,node-drained b"
 	for name, c := range map[string]struct {
@@ -47,7 +49,7 @@ func TestPlannedAbsence(t *testing.T) {
 			h := history{t: t, now: start, absences: map[string]absence{"b": {Node: "b", Upgrade: true, Until: start.Add(time.Minute)}}}
 			got := h.expect(c.after, []peer.Reply[report]{c.a, c.b}, strings.Split(c.findings, ",")...)
 			f := got.Findings[0]
-			for _, planned := range []bool{got.State == api.HealthWarning, f.NoAlert, f.Planned == "upgrade", strings.HasSuffix(f.Message, "Node b is being upgraded.")} {
+			for _, planned := range []bool{got.State == healthapi.HealthWarning, f.NoAlert, f.Planned == "upgrade", strings.HasSuffix(f.Message, "Node b is being upgraded.")} {
 				if planned != c.planned {
 					t.Fatalf("got %+v, want planned=%t", f, c.planned)
 				}
@@ -65,12 +67,12 @@ func TestShutdownGrace(t *testing.T) {
 		findings string
 		want     string
 	}{
-		"serving":       {shutdownGrace - time.Second, true, odb.Online, "node-down b", api.HealthWarning},
-		"overdue":       {shutdownGrace, true, odb.Online, "node-down b", api.HealthCritical},
-		"no quorum":     {0, false, odb.Online, "node-down b", api.HealthCritical},
-		"no other node": {0, true, odb.Draining, "node-down b,node-drained a", api.HealthCritical},
+		"serving":       {shutdownGrace - time.Second, true, odb.Online, "node-down b", healthapi.HealthWarning},
+		"overdue":       {shutdownGrace, true, odb.Online, "node-down b", healthapi.HealthCritical},
+		"no quorum":     {0, false, odb.Online, "node-down b", healthapi.HealthCritical},
+		"no other node": {0, true, odb.Draining, "node-down b,node-drained a", healthapi.HealthCritical},
 	} {
-		h := history{t: t, now: time.Now(), group: &api.ODBGroup{Majority: c.quorum}}
+		h := history{t: t, now: time.Now(), group: &placementapi.ODBGroup{Majority: c.quorum}}
 		h.absences = map[string]absence{"b": {Node: "b", Signal: true, Until: h.now.Add(shutdownGrace)}}
 		a, b := reply("a", report{}, nil), reply("b", report{}, io.EOF)
 		a.Node.Rotation, b.Node.State = c.other, cluster.Down

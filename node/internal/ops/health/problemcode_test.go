@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -16,10 +16,10 @@ func TestProblemsAreClassifiedByCode(t *testing.T) {
 	queue := odb.Problem{Kind: "channel", Name: "orders", Reason: "any wording"}
 	inactive := odb.Problem{Kind: "outgoing", Name: "erp", Reason: "a remote system says: but code uses it"}
 	coded := queue
-	coded.Code = api.ConditionChannelDown
-	part := troubledPart{coded, inactive, {Reason: "any wording", Code: api.ConditionCertificate}}
+	coded.Code = healthapi.ConditionChannelDown
+	part := troubledPart{coded, inactive, {Reason: "any wording", Code: healthapi.ConditionCertificate}}
 	m := &Monitor{cfg: Config{Parts: func() []any { return []any{part} }}}
-	want := []problem{{api.ConditionChannelDown, queue}, {api.ConditionInactive, inactive}}
+	want := []problem{{healthapi.ConditionChannelDown, queue}, {healthapi.ConditionInactive, inactive}}
 	if got := m.ownProblems(nil); !slices.Equal(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/ops/rejoin"
 	"signalbox.internal/node/internal/platform/datadir"
@@ -18,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/traffic/mesh"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -37,9 +37,9 @@ func (m *Monitor) ownProblems(snap *odb.Snapshot) (all []problem) {
 		}
 		for _, p := range source.Problems() {
 			switch p.Code {
-			case api.ConditionConnectionMissing:
+			case healthapi.ConditionConnectionMissing:
 				missing = true
-			case api.ConditionCertificate: // see observeCertificates
+			case healthapi.ConditionCertificate: // see observeCertificates
 			default:
 				if classified, ok := m.classify(part, p); ok {
 					all = append(all, classified)
@@ -54,22 +54,22 @@ func (m *Monitor) ownProblems(snap *odb.Snapshot) (all []problem) {
 }
 
 func (m *Monitor) classify(part any, p odb.Problem) (problem, bool) {
-	condition := cmp.Or(p.Code, api.ConditionInactive)
+	condition := cmp.Or(p.Code, healthapi.ConditionInactive)
 	p.Code = "" // problems must equal those of other nodes, which arrive without it
 	switch part.(type) {
 	case *consumer.Manager, *deadletter.Store, *jobs.Schedule:
 		return problem{}, false // see observeChannels, observeUnresolved and observeJobs
 	case *kv.Store:
-		condition, p.Kind, p.Name = api.ConditionRedis, kindCluster, m.cfg.Cluster
+		condition, p.Kind, p.Name = healthapi.ConditionRedis, kindCluster, m.cfg.Cluster
 	case *raftgroup.Group:
 		p.Kind, p.Name = kindCluster, m.cfg.Cluster
 	case *datadir.Folder:
-		condition = api.ConditionDisk
+		condition = healthapi.ConditionDisk
 	case *mesh.Mesh: // it names the node that it has a problem with, if any
 		return problem{condition, odb.Problem{Kind: kindNode, Name: cmp.Or(p.Name, m.cfg.Node), Reason: p.Reason}}, true
 	case *topics.Manager:
 		if p.Kind == "" { // the disk limits all publishers
-			return problem{api.ConditionODB, odb.Problem{Kind: kindCluster, Name: m.cfg.Cluster, Reason: p.Reason}}, true
+			return problem{healthapi.ConditionODB, odb.Problem{Kind: kindCluster, Name: m.cfg.Cluster, Reason: p.Reason}}, true
 		}
 	}
 	if _, defined := odb.KindNamed(p.Kind); p.Kind != kindCluster && (!defined || p.Name == "") {
@@ -84,7 +84,7 @@ func (m *Monitor) missingConnections(snap *odb.Snapshot) (all []problem) {
 		uses, _ := m.cfg.Services.Uses(s.Name)
 		for _, u := range outgoing.Resolve(snap, s.Spec, uses) {
 			if reason := m.cfg.Outgoings.CheckUse(snap, u); reason != "" && !s.Settings.Disabled {
-				all = append(all, problem{api.ConditionConnectionMissing, odb.Problem{Kind: "service", Name: s.Name, Reason: reason}})
+				all = append(all, problem{healthapi.ConditionConnectionMissing, odb.Problem{Kind: "service", Name: s.Name, Reason: reason}})
 			}
 		}
 	}
@@ -105,24 +105,24 @@ func (e *evaluation) observeProblems() {
 	for p, m := range all {
 		o := observe(p.Condition, p.Kind, p.Name, "")
 		o.always, o.Detail = true, strings.Join(m.reasons, "; ")
-		o.explained = e.odbDown && (p.Condition == api.ConditionRedis || p.Condition == api.ConditionChannelDown)
+		o.explained = e.odbDown && (p.Condition == healthapi.ConditionRedis || p.Condition == healthapi.ConditionChannelDown)
 		switch p.Condition {
-		case api.ConditionConnectionMissing:
+		case healthapi.ConditionConnectionMissing:
 			o.Message = fmt.Sprintf("Service %s cannot use a connection that its code names.", p.Name)
-		case api.ConditionRedis:
+		case healthapi.ConditionRedis:
 			o.Message, o.minor = fmt.Sprintf("Redis has a problem%s.", e.onNodes(m.nodes)), true
-		case api.ConditionDisk:
+		case healthapi.ConditionDisk:
 			o.Message, o.Value = fmt.Sprintf("Node %s cannot write to its data directory.", p.Name), 100
-		case api.ConditionODB:
+		case healthapi.ConditionODB:
 			o.Message = "Publishers are rejected because the ODB's disk is nearly full."
 			o.Cause = base.NewCause(base.CauseODBReadOnly)
 			if p.Kind == kindNode {
 				o.Message = fmt.Sprintf("Node %s had accepted changes that the rescued cluster lacked.", p.Name)
 				o.Cause = rejoin.CauseOf(o.Detail)
 			}
-		case api.ConditionBacklog:
+		case healthapi.ConditionBacklog:
 			o.Message, o.Value = fmt.Sprintf("The backlog of channel %s needs attention.", p.Name), float64(e.waiting[p.Name])
-		case api.ConditionChannelDown:
+		case healthapi.ConditionChannelDown:
 			o.Message, o.transient = fmt.Sprintf("Channel %s cannot use its queue.", p.Name), true
 		default:
 			o.Message = fmt.Sprintf("The definition %s/%s is not fully active%s.", p.Kind, p.Name, e.onNodes(m.nodes))

@@ -7,16 +7,16 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 // observeLostReadings reports the periods in which a channel has lost readings, the newest first.
 func (e *evaluation) observeLostReadings(name string, all []consumer.Observation) {
-	o := observe(api.ConditionReadingsLost, "channel", name, "")
+	o := observe(healthapi.ConditionReadingsLost, "channel", name, "")
 	var periods []string
 	var possible []readings.Gap
 	add := func(period string, from time.Time) {
@@ -66,7 +66,7 @@ func (e *evaluation) observeDegradedReadings(name, connection string, all []cons
 		}
 	}
 	if len(reasons) > 0 {
-		o := observe(api.ConditionReadingsDegraded, "channel", name, fmt.Sprintf("Channel %s has a problem with its readings.", name))
+		o := observe(healthapi.ConditionReadingsDegraded, "channel", name, fmt.Sprintf("Channel %s has a problem with its readings.", name))
 		o.Detail, o.explained = strings.Join(reasons, "; "), slices.Contains(e.connectionsDown, connection)
 		if slices.ContainsFunc(all, func(c consumer.Observation) bool { return c.BufferFull }) {
 			o.Cause = base.NewCause(base.CauseBufferFull)

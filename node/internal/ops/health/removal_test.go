@@ -8,20 +8,20 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/connector/modbus"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
 func TestGapsOutliveTheirNode(t *testing.T) {
 	now := time.Now()
 	gaps := []readings.Gap{{Cause: "recent", Reported: now}, {Cause: "expired", Reported: now.Add(-2 * readings.ReportGaps)}}
-	last := report{Channels: []consumer.Observation{{ChannelStatus: api.ChannelStatus{Channel: "poll"}, Gaps: gaps}}}
+	last := report{Channels: []consumer.Observation{{ChannelStatus: channelapi.ChannelStatus{Channel: "poll"}, Gaps: gaps}}}
 	down := nodeReport{previous: &last}
 	for name, nodes := range map[string][]nodeReport{"down": {down}, "removed": nil} {
 		e := evaluation{now: now, nodes: nodes}
@@ -38,7 +38,7 @@ func TestPossibleLosses(t *testing.T) {
 	}
 	at := func(minute int) time.Time { return time.Date(2026, 1, 1, 0, minute, 0, 0, time.UTC) }
 	node := odb.Member{Name: "a", Joined: at(1), Seen: at(30), Removed: at(40)}
-	backlog := api.ChannelStatus{Channel: "poll", Backlog: &api.ChannelBacklog{Messages: 3, OldestSeconds: 300, Measured: at(20)}}
+	backlog := channelapi.ChannelStatus{Channel: "poll", Backlog: &channelapi.ChannelBacklog{Messages: 3, OldestSeconds: 300, Measured: at(20)}}
 	empty, waiting := datedReport{at: at(20)}, datedReport{report{Channels: []consumer.Observation{{ChannelStatus: backlog}}}, at(20)}
 	for name, tc := range map[string]struct {
 		nodes         string
@@ -96,7 +96,7 @@ func TestPossibleGapOfARemovedNodeStaysPossible(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	gap := readings.Gap{From: now.Add(-time.Hour), To: now, Reported: now, Possible: true}
-	last := report{Channels: []consumer.Observation{{ChannelStatus: api.ChannelStatus{Channel: "plant"}, Gaps: []readings.Gap{gap}}}}
+	last := report{Channels: []consumer.Observation{{ChannelStatus: channelapi.ChannelStatus{Channel: "plant"}, Gaps: []readings.Gap{gap}}}}
 	e := newEvaluation("site", new(odb.Snapshot))
 	e.absent = gapsOf(member.View{}, last)
 	e.observeLostReadings("plant", nil)

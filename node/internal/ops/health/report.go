@@ -5,10 +5,12 @@ import (
 	"errors"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/diskspace"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 const reportPath = "/health"
@@ -22,8 +24,8 @@ type reportRequest struct {
 // report is what one node contributes. It omits healthy objects, so its size follows the number
 // of problems rather than the size of the configuration.
 type report struct {
-	ODB          *api.Part              `json:"odb,omitempty"`   // unless it is up
-	Redis        *api.Part              `json:"redis,omitempty"` // unless it is up
+	ODB          *statusapi.Part        `json:"odb,omitempty"`   // unless it is up
+	Redis        *statusapi.Part        `json:"redis,omitempty"` // unless it is up
 	Damaged      bool                   `json:"odb_damaged,omitempty"`
 	Disk         diskspace.Usage        `json:"disk"`
 	Connections  []outgoing.Health      `json:"connections,omitempty"` // those that are down
@@ -90,7 +92,7 @@ func rejectsCalls(c outgoing.Health) bool { return c.State == outgoing.Down || c
 
 func isIdle(c consumer.Observation) bool {
 	hasBacklog := c.Backlog != nil && c.Backlog.Messages > 0
-	return c.State == api.ChannelUp && c.InFlight+c.Waiting+c.Dead+len(c.Stuck)+len(c.Gaps)+len(c.SourceGaps)+len(c.Degraded) == 0 && c.SilentSince.IsZero() && !hasBacklog
+	return c.State == channelapi.ChannelUp && c.InFlight+c.Waiting+c.Dead+len(c.Stuck)+len(c.Gaps)+len(c.SourceGaps)+len(c.Degraded) == 0 && c.SilentSince.IsZero() && !hasBacklog
 }
 
 // conditions returns those to which the report may have contributed a finding, except the
@@ -102,26 +104,26 @@ func (r report) conditions() []string {
 			all = append(all, conditions...)
 		}
 	}
-	add(len(r.Connections) > 0, api.ConditionConnectionDown)
-	add(len(r.Rejected) > 0, api.ConditionCredentialsRejected)
-	add(len(r.Requests) > 0, api.ConditionLatency, api.ConditionRejectedRequests)
-	add(len(r.Certificates) > 0, api.ConditionCertificate)
+	add(len(r.Connections) > 0, healthapi.ConditionConnectionDown)
+	add(len(r.Rejected) > 0, healthapi.ConditionCredentialsRejected)
+	add(len(r.Requests) > 0, healthapi.ConditionLatency, healthapi.ConditionRejectedRequests)
+	add(len(r.Certificates) > 0, healthapi.ConditionCertificate)
 	for _, d := range r.Deliveries {
 		add(d.Error != "", ConditionNotifierFailed)
 	}
 	for _, c := range r.Calls {
-		add(c.Failed > 0, api.ConditionErrorRate)
+		add(c.Failed > 0, healthapi.ConditionErrorRate)
 	}
 	for _, c := range r.Channels {
-		add(c.Failure != "", api.ConditionChannelDown)
-		add(len(c.Gaps) > 0, api.ConditionReadingsLost)
-		add(len(c.SourceGaps) > 0, api.ConditionMessagesLost)
-		add(len(c.Degraded) > 0, api.ConditionReadingsDegraded)
-		add(c.Backlog != nil, api.ConditionBacklog)
-		add(!c.SilentSince.IsZero(), api.ConditionChannelSilent)
+		add(c.Failure != "", healthapi.ConditionChannelDown)
+		add(len(c.Gaps) > 0, healthapi.ConditionReadingsLost)
+		add(len(c.SourceGaps) > 0, healthapi.ConditionMessagesLost)
+		add(len(c.Degraded) > 0, healthapi.ConditionReadingsDegraded)
+		add(c.Backlog != nil, healthapi.ConditionBacklog)
+		add(!c.SilentSince.IsZero(), healthapi.ConditionChannelSilent)
 	}
 	for _, p := range r.Problems {
-		add(p.Condition != api.ConditionDisk, p.Condition)
+		add(p.Condition != healthapi.ConditionDisk, p.Condition)
 	}
 	return all
 }

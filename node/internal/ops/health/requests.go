@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -97,14 +97,14 @@ func (r *requestWindows) report(snap *odb.Snapshot, rules ruleSet) map[string]re
 
 func (q requests) latency(channel, where string) observation {
 	took := time.Duration(q.P95 * float64(time.Second)).Round(time.Millisecond)
-	o := observe(api.ConditionLatency, "channel", channel, fmt.Sprintf("The slowest 5%% of the requests to channel %s%s took at least %s in the last 5 minutes.", channel, where, took))
+	o := observe(healthapi.ConditionLatency, "channel", channel, fmt.Sprintf("The slowest 5%% of the requests to channel %s%s took at least %s in the last 5 minutes.", channel, where, took))
 	o.Value = q.P95
 	return o
 }
 
 func (q requests) rejections(channel, where string) observation {
 	rate := percent(q.Rejected, q.Total)
-	o := observe(api.ConditionRejectedRequests, "channel", channel, fmt.Sprintf("%d of %d requests to channel %s%s (%.0f%%) were rejected in the last 5 minutes.",
+	o := observe(healthapi.ConditionRejectedRequests, "channel", channel, fmt.Sprintf("%d of %d requests to channel %s%s (%.0f%%) were rejected in the last 5 minutes.",
 		q.Rejected, q.Total, channel, where, math.Ceil(rate)))
 	o.Value = rate
 	return o

@@ -7,51 +7,52 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/alertapi"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
 // builtIn has one rule for each condition. A rule's name is its condition with hyphens.
-func builtIn() []api.AlertRule {
-	const warning, critical = api.HealthWarning, api.HealthCritical
-	all := []api.AlertRule{
-		{Condition: api.ConditionODB, Severity: critical, ForSeconds: 30},
-		{Condition: api.ConditionNodeDown, Severity: critical, ForSeconds: 30},
-		{Condition: api.ConditionRedis, Severity: critical, ForSeconds: 60},
-		{Condition: api.ConditionConnectionDown, Severity: critical, ForSeconds: 30},
-		{Condition: api.ConditionCredentialsRejected, Severity: critical, ForSeconds: 60},
-		{Condition: api.ConditionChannelDown, Severity: critical, ForSeconds: 60},
-		{Condition: api.ConditionErrorRate, Severity: critical, ForSeconds: 60, Threshold: 5, Unit: "percent"},
-		{Condition: api.ConditionPaused, Severity: warning, ForSeconds: 3600},
-		{Condition: api.ConditionSignInReused, Severity: warning},
-		{Condition: api.ConditionLatency, Severity: warning, ForSeconds: 600, Threshold: 5, Unit: "seconds"},
-		{Condition: api.ConditionRejectedRequests, Severity: warning, ForSeconds: 600, Threshold: 50, Unit: "percent"},
-		{Condition: api.ConditionConnectionMissing, Severity: warning, ForSeconds: 300},
-		{Condition: api.ConditionInactive, Severity: warning, ForSeconds: 60},
-		{Condition: api.ConditionJobFailed, Severity: warning},
-		{Condition: api.ConditionJobLate, Severity: warning, Threshold: 300, Unit: "seconds"},
-		{Condition: api.ConditionUnresolved, Severity: warning, ForSeconds: 300, Threshold: 1, Unit: "messages"},
-		{Condition: api.ConditionUnknownOutcome, Severity: warning},
-		{Condition: api.ConditionWorkflowParked, Severity: warning},
+func builtIn() []alertapi.AlertRule {
+	const warning, critical = healthapi.HealthWarning, healthapi.HealthCritical
+	all := []alertapi.AlertRule{
+		{Condition: healthapi.ConditionODB, Severity: critical, ForSeconds: 30},
+		{Condition: healthapi.ConditionNodeDown, Severity: critical, ForSeconds: 30},
+		{Condition: healthapi.ConditionRedis, Severity: critical, ForSeconds: 60},
+		{Condition: healthapi.ConditionConnectionDown, Severity: critical, ForSeconds: 30},
+		{Condition: healthapi.ConditionCredentialsRejected, Severity: critical, ForSeconds: 60},
+		{Condition: healthapi.ConditionChannelDown, Severity: critical, ForSeconds: 60},
+		{Condition: healthapi.ConditionErrorRate, Severity: critical, ForSeconds: 60, Threshold: 5, Unit: "percent"},
+		{Condition: healthapi.ConditionPaused, Severity: warning, ForSeconds: 3600},
+		{Condition: healthapi.ConditionSignInReused, Severity: warning},
+		{Condition: healthapi.ConditionLatency, Severity: warning, ForSeconds: 600, Threshold: 5, Unit: "seconds"},
+		{Condition: healthapi.ConditionRejectedRequests, Severity: warning, ForSeconds: 600, Threshold: 50, Unit: "percent"},
+		{Condition: healthapi.ConditionConnectionMissing, Severity: warning, ForSeconds: 300},
+		{Condition: healthapi.ConditionInactive, Severity: warning, ForSeconds: 60},
+		{Condition: healthapi.ConditionJobFailed, Severity: warning},
+		{Condition: healthapi.ConditionJobLate, Severity: warning, Threshold: 300, Unit: "seconds"},
+		{Condition: healthapi.ConditionUnresolved, Severity: warning, ForSeconds: 300, Threshold: 1, Unit: "messages"},
+		{Condition: healthapi.ConditionUnknownOutcome, Severity: warning},
+		{Condition: healthapi.ConditionWorkflowParked, Severity: warning},
 		{Condition: ConditionWorkflowFailed, Severity: warning, Threshold: 1, Unit: "runs"},
-		{Condition: api.ConditionWorkflowOverdue, Severity: warning, ForSeconds: 60},
-		{Condition: api.ConditionWorkflowPaused, Severity: warning, ForSeconds: 300},
-		{Condition: api.ConditionInputChanged, Severity: warning},
+		{Condition: healthapi.ConditionWorkflowOverdue, Severity: warning, ForSeconds: 60},
+		{Condition: healthapi.ConditionWorkflowPaused, Severity: warning, ForSeconds: 300},
+		{Condition: healthapi.ConditionInputChanged, Severity: warning},
 		{Condition: ConditionRememberedKeys, Severity: warning, Threshold: 75, Unit: "percent"},
-		{Condition: api.ConditionMessagesLost, Severity: warning},
-		{Condition: api.ConditionReadingsLost, Severity: warning},
-		{Condition: api.ConditionReadingsDegraded, Severity: warning, ForSeconds: 60},
-		{Condition: api.ConditionBacklog, Severity: warning, ForSeconds: 300, Threshold: 1000, Unit: "messages"},
-		{Condition: api.ConditionChannelSilent, Severity: warning},
-		{Condition: api.ConditionDisk, Severity: warning, ForSeconds: 60, Threshold: 90, Unit: "percent"},
-		{Condition: api.ConditionCertificate, Severity: warning, Threshold: 14, Unit: "days"},
+		{Condition: healthapi.ConditionMessagesLost, Severity: warning},
+		{Condition: healthapi.ConditionReadingsLost, Severity: warning},
+		{Condition: healthapi.ConditionReadingsDegraded, Severity: warning, ForSeconds: 60},
+		{Condition: healthapi.ConditionBacklog, Severity: warning, ForSeconds: 300, Threshold: 1000, Unit: "messages"},
+		{Condition: healthapi.ConditionChannelSilent, Severity: warning},
+		{Condition: healthapi.ConditionDisk, Severity: warning, ForSeconds: 60, Threshold: 90, Unit: "percent"},
+		{Condition: healthapi.ConditionCertificate, Severity: warning, Threshold: 14, Unit: "days"},
 		{Condition: ConditionCertificateRenewal, Severity: warning, ForSeconds: 300},
 		{Condition: ConditionNotifierFailed, Severity: warning, ForSeconds: 300},
-		{Condition: api.ConditionBackupFailed, Severity: warning},
-		{Condition: api.ConditionUpgradeFailed, Severity: warning},
-		{Condition: api.ConditionBackupAge, Severity: warning, Threshold: 7, Unit: "days"},
+		{Condition: healthapi.ConditionBackupFailed, Severity: warning},
+		{Condition: healthapi.ConditionUpgradeFailed, Severity: warning},
+		{Condition: healthapi.ConditionBackupAge, Severity: warning, Threshold: 7, Unit: "days"},
 		{Condition: ConditionBackupLocal, Severity: warning, NoAlert: true},
-		{Condition: api.ConditionNodeDrained, Severity: warning, NoAlert: true},
+		{Condition: healthapi.ConditionNodeDrained, Severity: warning, NoAlert: true},
 	}
 	for i := range all {
 		all[i].Name, all[i].BuiltIn = strings.ReplaceAll(all[i].Condition, "_", "-"), true
@@ -61,21 +62,21 @@ func builtIn() []api.AlertRule {
 
 // Rules returns the effective rules of a configuration, including disabled ones: the built-in
 // rules or the definitions that replace them, then the other definitions by name.
-func Rules(snap *odb.Snapshot) []api.AlertRule {
+func Rules(snap *odb.Snapshot) []alertapi.AlertRule {
 	defaults := builtIn()
 	all := slices.Clone(defaults)
 	if snap == nil {
 		return all
 	}
 	for _, d := range odb.Each[*odb.AlertSpec](snap) {
-		r := api.AlertRule{
+		r := alertapi.AlertRule{
 			Name: d.Name, Condition: d.S.Condition, Severity: d.S.Severity, ForSeconds: d.S.For.Std().Seconds(),
 			Objects: d.S.Objects, NoAlert: !d.S.Notify, Disabled: !d.S.Enabled, Defined: true,
 		}
-		if i := slices.IndexFunc(defaults, func(b api.AlertRule) bool { return b.Condition == r.Condition }); i >= 0 {
+		if i := slices.IndexFunc(defaults, func(b alertapi.AlertRule) bool { return b.Condition == r.Condition }); i >= 0 {
 			r.Threshold, r.Unit = cmp.Or(d.S.Threshold, defaults[i].Threshold), defaults[i].Unit
 		}
-		if i := slices.IndexFunc(defaults, func(b api.AlertRule) bool { return b.Name == r.Name }); i >= 0 {
+		if i := slices.IndexFunc(defaults, func(b alertapi.AlertRule) bool { return b.Name == r.Name }); i >= 0 {
 			r.BuiltIn = true
 			all[i] = r
 		} else {
@@ -104,7 +105,7 @@ func CheckRulePattern(pattern string, snap *odb.Snapshot, added ...string) error
 }
 
 // ruleSet holds the enabled rules by condition.
-type ruleSet map[string][]api.AlertRule
+type ruleSet map[string][]alertapi.AlertRule
 
 func enabledRules(snap *odb.Snapshot) ruleSet {
 	set := ruleSet{}
@@ -123,7 +124,7 @@ func (s ruleSet) reports(o observation) bool {
 
 // observation is a fact about one object, before rules are applied.
 type observation struct {
-	api.Finding // without the fields that a rule sets; Since is zero if the source has no time
+	healthapi.Finding // without the fields that a rule sets; Since is zero if the source has no time
 
 	always    bool // it holds regardless of the threshold
 	minor     bool // it is at most a warning
@@ -135,26 +136,26 @@ type observation struct {
 }
 
 func observe(condition, kind, name, message string) observation {
-	return observation{Finding: api.Finding{Condition: condition, Kind: kind, Name: name, Message: message}}
+	return observation{Finding: healthapi.Finding{Condition: condition, Kind: kind, Name: name, Message: message}}
 }
 
-func (o observation) violates(r api.AlertRule) bool {
+func (o observation) violates(r alertapi.AlertRule) bool {
 	reached := o.Value >= r.Threshold
-	if o.Condition == api.ConditionCertificate {
+	if o.Condition == healthapi.ConditionCertificate {
 		reached = o.Value <= r.Threshold
 	}
 	return (o.always || reached) && Matches(r.Objects, o.Name)
 }
 
 // under returns the finding that a rule makes of an observation.
-func (o observation) under(r api.AlertRule) api.Finding {
+func (o observation) under(r alertapi.AlertRule) healthapi.Finding {
 	f := o.Finding
 	f.Rule, f.Severity, f.ForSeconds, f.NoAlert = r.Name, r.Severity, r.ForSeconds, f.NoAlert || r.NoAlert
 	if o.minor {
-		f.Severity = api.HealthWarning
+		f.Severity = healthapi.HealthWarning
 	}
 	if o.critical {
-		f.Severity = api.HealthCritical
+		f.Severity = healthapi.HealthCritical
 	}
 	if o.crossed != nil {
 		f.Since = o.crossed(r.Threshold)

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -48,10 +48,10 @@ func TestEveryConditionHasABuiltInRule(t *testing.T) {
 
 func TestSummaryIsBounded(t *testing.T) {
 	t.Parallel()
-	var h api.ClusterHealth
+	var h healthapi.ClusterHealth
 	for _, rule := range []string{"strict", "lenient"} {
 		for i := range maxFindings + 7 {
-			h.Findings = append(h.Findings, api.Finding{Rule: rule, Name: plural(int64(i), "service")})
+			h.Findings = append(h.Findings, healthapi.Finding{Rule: rule, Name: plural(int64(i), "service")})
 		}
 	}
 	if s := summarize(h); len(s.Findings) != maxFindings || s.Omitted != 7 || s.Findings[maxFindings-1].Rule != "strict" || h.Findings[len(h.Findings)-1].Rule != "lenient" {

@@ -3,8 +3,8 @@ package health
 import (
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -14,7 +14,7 @@ const Withheld = "the error is omitted because it may contain message content; o
 // QuotesService reports whether the detail of a condition's findings is an error that a service
 // raised. Such free text can contain any value of a message.
 func QuotesService(condition string) bool {
-	return condition == api.ConditionErrorRate || condition == api.ConditionJobFailed || condition == api.ConditionUnresolved
+	return condition == healthapi.ConditionErrorRate || condition == healthapi.ConditionJobFailed || condition == healthapi.ConditionUnresolved
 }
 
 // RestrictedDetail returns the detail and cause of a finding or an alert for a caller who may not read the message log.

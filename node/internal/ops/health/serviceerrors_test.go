@@ -5,7 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 )
 
@@ -25,7 +26,7 @@ func TestRedactionWithholdsServiceErrors(t *testing.T) {
 		}
 		e := newEvaluation("prod", snap)
 		e.now = time.Now()
-		for _, condition := range []string{api.ConditionErrorRate, api.ConditionJobFailed, api.ConditionUnresolved} {
+		for _, condition := range []string{healthapi.ConditionErrorRate, healthapi.ConditionJobFailed, healthapi.ConditionUnresolved} {
 			o := observe(condition, "service", "s", "")
 			o.Value, o.Detail = 100, thrown
 			e.add(o)
@@ -43,11 +44,11 @@ func TestRedactionWithholdsServiceErrors(t *testing.T) {
 
 func TestQuorumAdviceOnFullDisks(t *testing.T) {
 	t.Parallel()
-	stopped := api.ODBMember{Name: "a", Answers: true, Stopped: "disk", Error: "the disk is full"}
-	if got := quorumAdvice(&api.ODBGroup{Members: []api.ODBMember{stopped}}); !strings.Contains(got, stopped.Error) || strings.Contains(got, "missing") {
+	stopped := placementapi.ODBMember{Name: "a", Answers: true, Stopped: "disk", Error: "the disk is full"}
+	if got := quorumAdvice(&placementapi.ODBGroup{Members: []placementapi.ODBMember{stopped}}); !strings.Contains(got, stopped.Error) || strings.Contains(got, "missing") {
 		t.Errorf("with all replicas running: %q", got)
 	}
-	if got := quorumAdvice(&api.ODBGroup{Members: []api.ODBMember{stopped, {Name: "b"}}}); !strings.Contains(got, "start the missing replicas") {
+	if got := quorumAdvice(&placementapi.ODBGroup{Members: []placementapi.ODBMember{stopped, {Name: "b"}}}); !strings.Contains(got, "start the missing replicas") {
 		t.Errorf("with a missing replica: %q", got)
 	}
 }

@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/storage/credential"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb/shellword"
 )
 
@@ -26,12 +26,12 @@ func readSignIns(ctx context.Context, cfg *Config, readable bool) signInFacts {
 // observeSignIns reports the accounts whose renewal secret was used twice.
 func (e *evaluation) observeSignIns() {
 	if e.ledger.signIns.unknown {
-		e.skip(odbUnreadable, api.ConditionSignInReused)
+		e.skip(odbUnreadable, healthapi.ConditionSignInReused)
 		return
 	}
 	for _, x := range e.ledger.signIns.events {
 		if x.ReportsReuse(e.now) {
-			o := observe(api.ConditionSignInReused, "account", x.Account, fmt.Sprintf("A sign-in of account %s may have been copied.", x.Account))
+			o := observe(healthapi.ConditionSignInReused, "account", x.Account, fmt.Sprintf("A sign-in of account %s may have been copied.", x.Account))
 			o.Detail = "its renewal secret was used twice, so it was revoked; check the audit log, then run signalbox accounts sign-out " + shellword.Quote(x.Account)
 			e.add(o)
 		}

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 // observeLostMessages reports the gaps that a channel's source has found, the newest first.
@@ -19,7 +19,7 @@ func (e *evaluation) observeLostMessages(name string, all []consumer.Observation
 	if len(gaps) == 0 {
 		return
 	}
-	o := observe(api.ConditionMessagesLost, "channel", name, fmt.Sprintf("Channel %s may have missed messages.", name))
+	o := observe(healthapi.ConditionMessagesLost, "channel", name, fmt.Sprintf("Channel %s may have missed messages.", name))
 	var reasons []string
 	for _, gap := range slices.Backward(gaps) {
 		reasons = append(reasons, gap.String())

@@ -8,14 +8,16 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/placementapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 const day = 24 * time.Hour
 
 // worstPart merges the nodes' reports of the ODB or Redis. It returns nil if that is up on all.
-func (e *evaluation) worstPart(of func(report) *api.Part) (part *api.Part, nodes []string) {
+func (e *evaluation) worstPart(of func(report) *statusapi.Part) (part *statusapi.Part, nodes []string) {
 	for _, n := range e.nodes {
 		if p := of(n.report); p != nil {
 			nodes = append(nodes, n.Name)
@@ -28,8 +30,8 @@ func (e *evaluation) worstPart(of func(report) *api.Part) (part *api.Part, nodes
 }
 
 func (e *evaluation) observeODB() {
-	o := observe(api.ConditionODB, kindCluster, e.cluster, "")
-	part, nodes := e.worstPart(func(r report) *api.Part { return r.ODB })
+	o := observe(healthapi.ConditionODB, kindCluster, e.cluster, "")
+	part, nodes := e.worstPart(func(r report) *statusapi.Part { return r.ODB })
 	switch {
 	case part == nil:
 		e.observeReplicas()
@@ -54,15 +56,15 @@ func (e *evaluation) observeODB() {
 }
 
 // quorumAdvice distinguishes replicas that run but have stopped, as on a full disk, from missing ones.
-func quorumAdvice(group *api.ODBGroup) string {
+func quorumAdvice(group *placementapi.ODBGroup) string {
 	var advice []string
-	if i := slices.IndexFunc(group.Members, func(m api.ODBMember) bool { return m.Stopped != "" }); i >= 0 {
+	if i := slices.IndexFunc(group.Members, func(m placementapi.ODBMember) bool { return m.Stopped != "" }); i >= 0 {
 		advice = append(advice, fmt.Sprintf("the replica on %s has stopped: %s", group.Members[i].Name, group.Members[i].Error))
 	}
 	if group.AwaitingLeader {
 		advice = append(advice, "a majority of the voters responds")
 	}
-	if len(advice) == 0 || slices.ContainsFunc(group.Members, func(m api.ODBMember) bool { return !m.Answers }) {
+	if len(advice) == 0 || slices.ContainsFunc(group.Members, func(m placementapi.ODBMember) bool { return !m.Answers }) {
 		advice = append(advice, "start the missing replicas")
 	}
 	return strings.Join(append(advice, "see signalbox odb group"), "; ")
@@ -73,14 +75,14 @@ func (e *evaluation) observeReplicas() {
 	if e.group == nil {
 		return
 	}
-	i := slices.IndexFunc(e.group.Members, func(m api.ODBMember) bool {
+	i := slices.IndexFunc(e.group.Members, func(m placementapi.ODBMember) bool {
 		return m.Stopped != "" || m.Witness && !m.Answers
 	})
 	if i < 0 {
 		return
 	}
 	m := e.group.Members[i]
-	o := observe(api.ConditionODB, kindCluster, e.cluster, fmt.Sprintf("The ODB replica on %s has stopped.", m.Name))
+	o := observe(healthapi.ConditionODB, kindCluster, e.cluster, fmt.Sprintf("The ODB replica on %s has stopped.", m.Name))
 	if !m.Answers {
 		o.Message = fmt.Sprintf("The ODB witness %s is not responding.", m.Name)
 	}
@@ -96,16 +98,16 @@ func (e *evaluation) observeReplicas() {
 const redisStartGrace = 20 * time.Second
 
 // isStarting reports whether an unavailable Redis may only be starting with its node.
-func isStarting(redis *api.Part, uptime time.Duration) bool {
+func isStarting(redis *statusapi.Part, uptime time.Duration) bool {
 	return redis.Kind == "embedded" && uptime < redisStartGrace
 }
 
 func (e *evaluation) observeRedis() {
-	part, nodes := e.worstPart(func(r report) *api.Part { return r.Redis })
+	part, nodes := e.worstPart(func(r report) *statusapi.Part { return r.Redis })
 	if part == nil {
 		return
 	}
-	o := observe(api.ConditionRedis, kindCluster, e.cluster, fmt.Sprintf("Redis is unavailable%s.", e.onNodes(nodes)))
+	o := observe(healthapi.ConditionRedis, kindCluster, e.cluster, fmt.Sprintf("Redis is unavailable%s.", e.onNodes(nodes)))
 	o.Since, o.Detail, o.transient = part.Since, strings.TrimLeft(strings.TrimPrefix(part.Error, "Redis is unavailable"), ": "), e.mayBeFailover(part, nodes)
 	if part.Kind == "embedded" { // it needs a lease, and its time can be that of the node's start
 		o.explained, o.Since = e.odbDown, time.Time{}
@@ -115,7 +117,7 @@ func (e *evaluation) observeRedis() {
 
 func (e *evaluation) observeBackup() {
 	if !e.ledger.backupKnown {
-		e.skip(odbUnreadable, api.ConditionBackupAge)
+		e.skip(odbUnreadable, healthapi.ConditionBackupAge)
 	} else if !e.ledger.backupDue.IsZero() {
 		e.add(backupAge(e.cluster, e.ledger.backupDue, e.ledger.backedUp, e.now))
 	}
@@ -124,7 +126,7 @@ func (e *evaluation) observeBackup() {
 // backupAge measures from the last backup, or from the creation of a cluster that has none.
 func backupAge(cluster string, from time.Time, backedUp bool, now time.Time) observation {
 	days := float64(now.Sub(from)) / float64(day)
-	o := observe(api.ConditionBackupAge, kindCluster, cluster, "The cluster has never been backed up.")
+	o := observe(healthapi.ConditionBackupAge, kindCluster, cluster, "The cluster has never been backed up.")
 	if backedUp {
 		o.Message = fmt.Sprintf("The last backup is %s old.", plural(int64(days), "day"))
 	}

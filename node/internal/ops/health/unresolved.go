@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -15,7 +15,7 @@ import (
 func (e *evaluation) observeUnresolved() {
 	for _, name := range e.counted.Missing {
 		if !slices.ContainsFunc(e.nodes, func(n nodeReport) bool { return n.Name == name && n.Joining }) {
-			e.skip(e.whyUncounted(name), api.ConditionUnresolved)
+			e.skip(e.whyUncounted(name), healthapi.ConditionUnresolved)
 		}
 	}
 	counts, oldest, logged := map[[2]string]int{}, map[[2]string]time.Time{}, map[[2]string]string{}
@@ -32,7 +32,7 @@ func (e *evaluation) observeUnresolved() {
 	details := e.countRetained(counts)
 	for key, n := range counts {
 		subject := map[string]string{"service": "Service", "channel": "Channel", kindCluster: "Cluster"}[key[0]]
-		o := observe(api.ConditionUnresolved, key[0], key[1], fmt.Sprintf("%s %s has %s.", subject, key[1], plural(int64(n), "unresolved message")))
+		o := observe(healthapi.ConditionUnresolved, key[0], key[1], fmt.Sprintf("%s %s has %s.", subject, key[1], plural(int64(n), "unresolved message")))
 		o.Value, o.Detail = float64(n), cmp.Or(details[key], logged[key])
 		o.crossed = func(threshold float64) time.Time {
 			if threshold > 1 {

@@ -4,12 +4,13 @@ import (
 	"context"
 	"fmt"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/rolling"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 type upgradeFacts struct {
-	failure *api.ClusterUpgrade // nil if there is none
+	failure *upgradeapi.ClusterUpgrade // nil if there is none
 	unknown bool
 }
 
@@ -24,13 +25,13 @@ func readUpgrade(ctx context.Context, cfg *Config, readable bool) upgradeFacts {
 // observeUpgrade reports a failed upgrade, because the user who started it may have disconnected.
 func (e *evaluation) observeUpgrade() {
 	if e.ledger.upgrade.unknown {
-		e.skip(odbUnreadable, api.ConditionUpgradeFailed)
+		e.skip(odbUnreadable, healthapi.ConditionUpgradeFailed)
 	} else if u := e.ledger.upgrade.failure; u != nil {
 		outcome := "failed"
-		if u.State == api.ClusterUpgradeRolledBack {
+		if u.State == upgradeapi.ClusterUpgradeRolledBack {
 			outcome = "was rolled back"
 		}
-		o := observe(api.ConditionUpgradeFailed, kindCluster, e.cluster, fmt.Sprintf("The upgrade of cluster %s %s.", e.cluster, outcome))
+		o := observe(healthapi.ConditionUpgradeFailed, kindCluster, e.cluster, fmt.Sprintf("The upgrade of cluster %s %s.", e.cluster, outcome))
 		o.Detail = u.Error
 		e.add(o)
 	}

@@ -3,7 +3,7 @@ package health
 import (
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 // Witnesses returns the names of the nodes on which each connection was down in the latest evaluation, by
@@ -17,8 +17,8 @@ func (m *Monitor) Witnesses() map[string][]string {
 
 // WhyUncheckedAlert is [WhyUnchecked] for an alert that fired with the given [Monitor.Witnesses]. It is also
 // unchecked while none of them responds.
-func WhyUncheckedAlert(gaps []api.HealthGap, condition, object string, witnesses []string) string {
-	if why := WhyUnchecked(gaps, condition, object); why != "" || condition != api.ConditionConnectionDown {
+func WhyUncheckedAlert(gaps []healthapi.HealthGap, condition, object string, witnesses []string) string {
+	if why := WhyUnchecked(gaps, condition, object); why != "" || condition != healthapi.ConditionConnectionDown {
 		return why
 	}
 	var reasons []string

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/healthapi"
 )
 
 func TestConnectionIsUncheckedWhileItsWitnessesAreSilent(t *testing.T) {
@@ -35,7 +35,7 @@ func TestConnectionIsUncheckedWhileItsWitnessesAreSilent(t *testing.T) {
 			replies[i].Err, replies[i].Node.State, replies[i].Node.Since = context.DeadlineExceeded, cluster.Unknown, h.now
 		}
 		gaps := h.expect(time.Hour, replies, "node-down b", "node-down c").Gaps
-		if got := WhyUncheckedAlert(gaps, api.ConditionConnectionDown, "outgoing/sftp", witnesses); got != test.want {
+		if got := WhyUncheckedAlert(gaps, healthapi.ConditionConnectionDown, "outgoing/sftp", witnesses); got != test.want {
 			t.Errorf("%s: unchecked because %q, want %q", name, got, test.want)
 		}
 	}

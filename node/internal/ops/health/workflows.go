@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/shellword"
 )
@@ -39,16 +39,16 @@ func readWorkflows(ctx context.Context, cfg *Config, readable bool) workflowFact
 func (e *evaluation) observeWorkflows() {
 	facts := e.ledger.workflows
 	if facts.unreadable {
-		e.skip(odbUnreadable, api.ConditionWorkflowParked, api.ConditionWorkflowPaused, api.ConditionWorkflowOverdue)
+		e.skip(odbUnreadable, healthapi.ConditionWorkflowParked, healthapi.ConditionWorkflowPaused, healthapi.ConditionWorkflowOverdue)
 		return
 	}
 	byState := map[odb.WorkflowState][]odb.WorkflowCount{}
 	for _, c := range facts.stopped {
 		byState[c.State] = append(byState[c.State], c)
 	}
-	e.observeRuns(api.ConditionWorkflowParked, "parked", "retry, settle or cancel them", byState[odb.WorkflowParked])
-	e.observeRuns(api.ConditionWorkflowPaused, "paused", "check what has happened since the backup, then resume them", byState[odb.WorkflowPaused])
-	e.observeRuns(api.ConditionWorkflowOverdue, "overdue", "check the nodes, the workflow's concurrency and the limits of its connections", facts.overdue)
+	e.observeRuns(healthapi.ConditionWorkflowParked, "parked", "retry, settle or cancel them", byState[odb.WorkflowParked])
+	e.observeRuns(healthapi.ConditionWorkflowPaused, "paused", "check what has happened since the backup, then resume them", byState[odb.WorkflowPaused])
+	e.observeRuns(healthapi.ConditionWorkflowOverdue, "overdue", "check the nodes, the workflow's concurrency and the limits of its connections", facts.overdue)
 }
 
 func (e *evaluation) observeRuns(condition, state, advice string, counts []odb.WorkflowCount) {
@@ -72,7 +72,7 @@ func (e *evaluation) observeRuns(condition, state, advice string, counts []odb.W
 		o := observe(condition, "service", name, fmt.Sprintf("Workflow %s has %s.", name, plural(total, state+" run")))
 		o.Value, o.Detail = float64(total), strings.Join(parts, "; ")
 		o.Cause = causeOfRuns(condition, reasons)
-		o.explained = condition != api.ConditionWorkflowParked && (e.snap.Pause().Active() || e.odbDown)
+		o.explained = condition != healthapi.ConditionWorkflowParked && (e.snap.Pause().Active() || e.odbDown)
 		e.add(o)
 	}
 }
@@ -80,9 +80,9 @@ func (e *evaluation) observeRuns(condition, state, advice string, counts []odb.W
 // causeOfRuns returns the cause of a finding about runs, given their numbers by reason.
 func causeOfRuns(condition string, byReason map[string]int64) *base.Cause {
 	switch condition {
-	case api.ConditionWorkflowPaused:
+	case healthapi.ConditionWorkflowPaused:
 		return base.NewCause(base.CauseRestoredRun)
-	case api.ConditionWorkflowParked:
+	case healthapi.ConditionWorkflowParked:
 		counts := map[string]string{}
 		for reason, runs := range byReason {
 			if reason != "" {

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -15,7 +15,7 @@ func TestOneFindingPerWorkflowAndCondition(t *testing.T) {
 	}
 	e := newEvaluation("prod", new(odb.Snapshot))
 	e.ledger.workflows = workflowFacts{
-		stopped: []odb.WorkflowCount{count("a", odb.WorkflowParked, api.ParkedUnknown), count("a", odb.WorkflowParked, api.ParkedStepFailed), count("a", odb.WorkflowPaused, "")},
+		stopped: []odb.WorkflowCount{count("a", odb.WorkflowParked, workflowapi.ParkedUnknown), count("a", odb.WorkflowParked, workflowapi.ParkedStepFailed), count("a", odb.WorkflowPaused, "")},
 		overdue: []odb.WorkflowCount{count("b", odb.WorkflowRunning, ""), count("b", odb.WorkflowWaiting, "")},
 	}
 	e.observeWorkflows()

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/wire/joinapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/hostfs"
 )
@@ -105,10 +105,10 @@ func (a *Admission) Token(witness bool) (id, hash, text string, err error) {
 }
 
 // Commit keeps a box's commitment and answers the cluster's part of the code.
-func (a *Admission) Commit(_ context.Context, in api.JoinCommit) (api.JoinSalt, error) {
+func (a *Admission) Commit(_ context.Context, in joinapi.JoinCommit) (joinapi.JoinSalt, error) {
 	const op = "commit to join"
 	if len(in.Commit) != sha256.Size {
-		return api.JoinSalt{}, odb.Errorf(odb.Invalid, op, "", "the commitment is not a SHA-256 hash")
+		return joinapi.JoinSalt{}, odb.Errorf(odb.Invalid, op, "", "the commitment is not a SHA-256 hash")
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -118,7 +118,7 @@ func (a *Admission) Commit(_ context.Context, in api.JoinCommit) (api.JoinSalt, 
 		}
 	}
 	if len(a.commitments) >= mostCommitments {
-		return api.JoinSalt{}, odb.Errorf(odb.Unavailable, op, "", "too many concurrent join requests")
+		return joinapi.JoinSalt{}, odb.Errorf(odb.Unavailable, op, "", "too many concurrent join requests")
 	}
 	key := hex.EncodeToString(in.Commit)
 	c, ok := a.commitments[key]
@@ -127,27 +127,27 @@ func (a *Admission) Commit(_ context.Context, in api.JoinCommit) (api.JoinSalt, 
 		_, _ = rand.Read(c.salt) // documented never to fail
 		a.commitments[key] = c
 	}
-	return api.JoinSalt{Salt: c.salt}, nil
+	return joinapi.JoinSalt{Salt: c.salt}, nil
 }
 
 // Join lets a box in, or tells how far that is. Denied means that it guesses. What may
 // be mended (the name, the way to the ODB) is said before a use of the token is spent,
 // and nothing of it to who has no token.
-func (a *Admission) Join(ctx context.Context, in api.JoinAsk, addr string) (api.JoinAnswer, error) {
+func (a *Admission) Join(ctx context.Context, in joinapi.JoinAsk, addr string) (joinapi.JoinAnswer, error) {
 	id, err := checkAsk(in)
 	if err != nil {
-		return api.JoinAnswer{}, err
+		return joinapi.JoinAnswer{}, err
 	}
 	holdsToken, err := a.holdsToken(ctx, in)
 	if err != nil {
-		return api.JoinAnswer{}, err
+		return joinapi.JoinAnswer{}, err
 	}
 	if done, out, err := a.askedBefore(ctx, id, in, holdsToken); done || err != nil {
 		return out, err
 	}
 	if holdsToken || in.Token == "" {
 		if err := a.fits(ctx, id, in); err != nil {
-			return api.JoinAnswer{}, err
+			return joinapi.JoinAnswer{}, err
 		}
 	}
 	if in.Token == "" {
@@ -159,7 +159,7 @@ func (a *Admission) Join(ctx context.Context, in api.JoinAsk, addr string) (api.
 	}
 	token, err := a.cfg.Store.UseJoinToken(ctx, in.Token, cluster.HashJoinSecret(in.Secret))
 	if err != nil {
-		return api.JoinAnswer{}, err
+		return joinapi.JoinAnswer{}, err
 	}
 	if token.Approve {
 		return a.awaitApproval(ctx, r, in)
@@ -168,7 +168,7 @@ func (a *Admission) Join(ctx context.Context, in api.JoinAsk, addr string) (api.
 }
 
 // checkAsk checks what shows without the ODB and returns the node's id.
-func checkAsk(in api.JoinAsk) (string, error) {
+func checkAsk(in joinapi.JoinAsk) (string, error) {
 	if err := odb.CheckName(odb.CleanName(in.Name)); err != nil {
 		return "", odb.Errorf(odb.Invalid, op, in.Name, "%w", err)
 	}
@@ -193,7 +193,7 @@ func idOfRequest(request []byte) (string, error) {
 
 // holdsToken reports whether a box shows a token that was made here and has not
 // expired, whether or not a use of it is left.
-func (a *Admission) holdsToken(ctx context.Context, in api.JoinAsk) (bool, error) {
+func (a *Admission) holdsToken(ctx context.Context, in joinapi.JoinAsk) (bool, error) {
 	if in.Token == "" {
 		return false, nil
 	}
@@ -208,7 +208,7 @@ func (a *Admission) holdsToken(ctx context.Context, in api.JoinAsk) (bool, error
 }
 
 // fits says what keeps a box from becoming a node.
-func (a *Admission) fits(ctx context.Context, id string, in api.JoinAsk) error {
+func (a *Admission) fits(ctx context.Context, id string, in joinapi.JoinAsk) error {
 	if dsn, err := odb.ParseDSN(a.cfg.ODB()); err == nil && dsn.Kind == "sqlite" && in.Box != thisBox() {
 		return odb.Errorf(odb.Conflict, op, in.Name, "the cluster's ODB is a file on the host of %s, which other hosts cannot access; move it to a database server first: signalbox odb copy --to DSN", a.cfg.Node)
 	}
@@ -244,7 +244,7 @@ func (a *Admission) lost(ctx context.Context, id, name string) (string, error) {
 }
 
 // letIn makes the box a member and hands it what a node has.
-func (a *Admission) letIn(ctx context.Context, id, name, by string, replace bool) (api.JoinAnswer, error) {
+func (a *Admission) letIn(ctx context.Context, id, name, by string, replace bool) (joinapi.JoinAnswer, error) {
 	m := odb.Member{ID: id, Name: odb.CleanName(name), By: by}
 	var err error
 	if replace {
@@ -256,18 +256,18 @@ func (a *Admission) letIn(ctx context.Context, id, name, by string, replace bool
 		err = a.cfg.Store.EnrolMember(ctx, m)
 	}
 	if err != nil {
-		return api.JoinAnswer{}, err
+		return joinapi.JoinAnswer{}, err
 	}
 	if err := a.cfg.Roster.Refresh(ctx); err != nil {
-		return api.JoinAnswer{}, err
+		return joinapi.JoinAnswer{}, err
 	}
 	return a.bundle()
 }
 
 // bundle is what a node has: keys, and where the ODB and the members are.
-func (a *Admission) bundle() (api.JoinAnswer, error) {
+func (a *Admission) bundle() (joinapi.JoinAnswer, error) {
 	ring := a.cfg.GossipKeys.Ring()
-	b := api.JoinBundle{
+	b := joinapi.JoinBundle{
 		Cluster: a.cfg.Cluster, GossipKeys: ring.Keys, GossipGeneration: ring.Generation, ODB: a.cfg.ODB(), Network: a.cfg.Network,
 		FloatingAddress: a.cfg.Floating, Gossip: []string{a.cfg.Roster.Address()}, UpgradeKeys: a.cfg.UpgradeKeys,
 	}
@@ -282,8 +282,8 @@ func (a *Admission) bundle() (api.JoinAnswer, error) {
 	} {
 		var err error
 		if *to, err = hostfs.ReadFile(filepath.Join(a.cfg.Dir, file)); err != nil {
-			return api.JoinAnswer{}, fmt.Errorf("send the cluster's keys: %w", err)
+			return joinapi.JoinAnswer{}, fmt.Errorf("send the cluster's keys: %w", err)
 		}
 	}
-	return api.JoinAnswer{State: odb.JoinApproved, Bundle: &b}, nil
+	return joinapi.JoinAnswer{State: odb.JoinApproved, Bundle: &b}, nil
 }

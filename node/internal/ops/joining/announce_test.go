@@ -16,9 +16,9 @@ import (
 	"signalbox.internal/build/ownnet"
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster/discovery"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/joinapi"
 )
 
 // Nodes that announce themselves are found, and find each other again.
@@ -31,7 +31,7 @@ func TestNodesAnnounceThemselves(t *testing.T) {
 	any0 := net.JoinHostPort(ownnet.Address, "0")
 	loud := map[string]string{"network": "bench", "announce": "true", "control": any0, "gossip": any0}
 	first := nodetest.Start(t, nodetest.Options{Settings: loud, DiscoveryPort: port})
-	j := startJoin(t, "second", joining.Config{Token: first.JoinToken(api.CreateJoinToken{}).Token})
+	j := startJoin(t, "second", joining.Config{Token: first.JoinToken(joinapi.CreateJoinToken{}).Token})
 	if err := <-j.done; err != nil {
 		t.Fatal(err)
 	}

@@ -18,8 +18,11 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/sqldb"
@@ -132,7 +135,7 @@ func newJoiner(cfg Config) (*joiner, func(), error) {
 }
 
 // ask asks each address of the token, the first that answers decides.
-func (j *joiner) ask(ctx context.Context) (*client.JoinBundle, error) {
+func (j *joiner) ask(ctx context.Context) (*joinapi.JoinBundle, error) {
 	addresses := j.token.Addresses
 	if j.cfg.Token == "" {
 		addresses = j.cfg.Addresses
@@ -156,7 +159,7 @@ func (j *joiner) ask(ctx context.Context) (*client.JoinBundle, error) {
 }
 
 // askAt asks one member and waits for approval where that is needed.
-func (j *joiner) askAt(ctx context.Context, address string) (*client.JoinBundle, error) {
+func (j *joiner) askAt(ctx context.Context, address string) (*joinapi.JoinBundle, error) {
 	c, err := j.client(address)
 	if err != nil {
 		return nil, err
@@ -166,7 +169,7 @@ func (j *joiner) askAt(ctx context.Context, address string) (*client.JoinBundle,
 	if err != nil {
 		return nil, err
 	}
-	in := client.JoinAsk{
+	in := joinapi.JoinAsk{
 		Token: j.token.ID, Secret: j.token.Secret, Name: j.settings.Name, Request: j.request, Nonce: j.nonce,
 		Box: cmp.Or(j.cfg.box, thisBox()), Replace: j.cfg.Replace,
 	}
@@ -199,13 +202,13 @@ func (j *joiner) bind(ctx context.Context, c *client.Client) (salt []byte, err e
 	if j.cfg.Token != "" {
 		return nil, nil
 	}
-	s, err := c.CommitToJoin(ctx, client.JoinCommit{Commit: commitmentTo(j.request, j.nonce)})
+	s, err := c.Call(ctx, joinapi.CommitToJoin, wire.WithBody(joinapi.JoinCommit{Commit: commitmentTo(j.request, j.nonce)}))
 	return s.Salt, err
 }
 
 // isPassing reports whether a fault may be gone when a box asks again, after pause.
 func isPassing(err error, pause *time.Duration) bool {
-	if p, ok := errors.AsType[*client.Problem](err); ok {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
 		*pause = max(*pause, p.RetryAfter)
 		return p.Status == http.StatusTooManyRequests || p.Status >= http.StatusBadGateway
 	}
@@ -236,7 +239,7 @@ func (j *joiner) client(address string) (*client.Client, error) {
 }
 
 // checkBundle makes sure that the keys are those of the cluster that was proved.
-func (j *joiner) checkBundle(b *client.JoinBundle) error {
+func (j *joiner) checkBundle(b *joinapi.JoinBundle) error {
 	cert, err := cluster.ReadCertificate(b.CACert)
 	if err != nil || cluster.Fingerprint(cert) != cluster.Fingerprint(j.ca) {
 		return errors.New("the received keys do not belong to the cluster that responded")
@@ -245,7 +248,7 @@ func (j *joiner) checkBundle(b *client.JoinBundle) error {
 }
 
 // settle writes the node's folder, node.toml last: it is what says that there is a node.
-func (j *joiner) settle(ctx context.Context, b *client.JoinBundle) (Joined, error) {
+func (j *joiner) settle(ctx context.Context, b *joinapi.JoinBundle) (Joined, error) {
 	for file, content := range map[string][]byte{
 		datadir.CACert: b.CACert, datadir.CAKey: b.CAKey, datadir.SecretKeys: b.Secrets,
 	} {
@@ -293,7 +296,7 @@ func (j *joiner) settle(ctx context.Context, b *client.JoinBundle) (Joined, erro
 // inheritedKeys returns the cluster's upgrade_keys, or "" if this host has its own. They allow
 // running code on this host, so they are untrusted unless a token authenticated the cluster or the
 // user accepted them.
-func (j *joiner) inheritedKeys(b *client.JoinBundle) (inherited, untrusted string) {
+func (j *joiner) inheritedKeys(b *joinapi.JoinBundle) (inherited, untrusted string) {
 	switch keys, err := config.ParseUpgradeKeys(b.UpgradeKeys); {
 	case err != nil || j.settings.UpgradeKeys != "":
 	case j.cfg.Token != "" || j.cfg.AcceptUpgradeKeys:

@@ -3,10 +3,10 @@ package joining_test
 import (
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire/joinapi"
 )
 
 // A box that joins gets the floating address of the cluster into its settings.
@@ -14,7 +14,7 @@ func TestFloatingAddress(t *testing.T) {
 	t.Parallel()
 	const floating = "192.0.2.100/24 none0" // no box has this interface
 	n := nodetest.Start(t, nodetest.Options{Settings: map[string]string{"floating_address": floating, "network": "bench"}})
-	j := startJoin(t, "two", joining.Config{Token: n.JoinToken(api.CreateJoinToken{}).Token})
+	j := startJoin(t, "two", joining.Config{Token: n.JoinToken(joinapi.CreateJoinToken{}).Token})
 	if err := <-j.done; err != nil {
 		t.Fatal(err)
 	}

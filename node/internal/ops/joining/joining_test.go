@@ -20,6 +20,8 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -47,7 +49,7 @@ func startJoin(t *testing.T, name string, in joining.Config) *applicant {
 }
 
 // waits returns the request of the box at the cluster, with the code that the box shows.
-func (j *applicant) waits(t *testing.T, n *nodetest.Node) (api.WaitingBox, string) {
+func (j *applicant) waits(t *testing.T, n *nodetest.Node) (joinapi.WaitingBox, string) {
 	t.Helper()
 	var code string
 	select {
@@ -55,7 +57,7 @@ func (j *applicant) waits(t *testing.T, n *nodetest.Node) (api.WaitingBox, strin
 	case err := <-j.done:
 		t.Fatalf("join ended: %v", err)
 	}
-	all, err := n.API.JoinRequests(t.Context())
+	all, err := n.API.List(t.Context(), joinapi.ListJoinRequests, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -65,7 +67,7 @@ func (j *applicant) waits(t *testing.T, n *nodetest.Node) (api.WaitingBox, strin
 		}
 	}
 	t.Fatalf("it is not among those who wait: %+v", all)
-	return api.WaitingBox{}, ""
+	return joinapi.WaitingBox{}, ""
 }
 
 // An administrator lets a box in that shows the same code, and no other.
@@ -73,7 +75,7 @@ func TestJoinByApproval(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	for name, in := range map[string]joining.Config{
-		"token":      {Token: first.JoinToken(api.CreateJoinToken{Approve: true}).Token},
+		"token":      {Token: first.JoinToken(joinapi.CreateJoinToken{Approve: true}).Token},
 		"address":    {Addresses: []string{testkit.Address(t), first.ControlAddress()}},
 		"discovered": {Addresses: []string{first.ControlAddress()}, CA: first.Fingerprint()},
 	} {
@@ -83,11 +85,11 @@ func TestJoinByApproval(t *testing.T) {
 			if r.Code != code || len(code) != 9 {
 				t.Fatalf("the box shows %q, the cluster %q", code, r.Code)
 			}
-			err := first.API.DecideJoin(t.Context(), r.ID, api.DecideJoin{Approve: true, Code: "2222-2222"})
+			err := first.API.Do(t.Context(), joinapi.DecideJoinOp, joinapi.DecideJoinInput{ID: r.ID, Body: joinapi.DecideJoin{Approve: true, Code: "2222-2222"}})
 			if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusConflict {
 				t.Errorf("another code let it in: %v", err)
 			}
-			if err := first.API.DecideJoin(t.Context(), r.ID, api.DecideJoin{Approve: true, Code: strings.ToLower(code)}); err != nil {
+			if err := first.API.Do(t.Context(), joinapi.DecideJoinOp, joinapi.DecideJoinInput{ID: r.ID, Body: joinapi.DecideJoin{Approve: true, Code: strings.ToLower(code)}}); err != nil {
 				t.Fatal(err)
 			}
 			if err := <-j.done; err != nil {
@@ -105,7 +107,7 @@ func TestJoinByApproval(t *testing.T) {
 func TestJoinGoesOnAfterAnInterrupt(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
-	token := first.JoinToken(api.CreateJoinToken{Approve: true}).Token
+	token := first.JoinToken(joinapi.CreateJoinToken{Approve: true}).Token
 	dir := filepath.Join(t.TempDir(), "box")
 	ctx, interrupt := context.WithCancel(t.Context())
 	in := joining.Config{Dir: dir, Values: map[string]string{"name": "box"}, Token: token, Waiting: func(string, string) { interrupt() }}
@@ -114,12 +116,12 @@ func TestJoinGoesOnAfterAnInterrupt(t *testing.T) {
 	}
 	approve := make(chan error, 1)
 	in.Waiting = func(code, _ string) {
-		all, err := first.API.JoinRequests(t.Context())
+		all, err := first.API.List(t.Context(), joinapi.ListJoinRequests, wire.None{})
 		if err == nil && (len(all) != 1 || all[0].Code != code) {
 			err = fmt.Errorf("the box shows %s, there wait %+v", code, all)
 		}
 		if err == nil {
-			err = first.API.DecideJoin(t.Context(), all[0].ID, api.DecideJoin{Approve: true, Code: code})
+			err = first.API.Do(t.Context(), joinapi.DecideJoinOp, joinapi.DecideJoinInput{ID: all[0].ID, Body: joinapi.DecideJoin{Approve: true, Code: code}})
 		}
 		approve <- err
 	}
@@ -136,7 +138,7 @@ func TestJoinRefused(t *testing.T) {
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
 	j := startJoin(t, "box", joining.Config{Addresses: []string{first.ControlAddress()}})
 	r, _ := j.waits(t, first)
-	if err := first.API.DecideJoin(t.Context(), r.ID, api.DecideJoin{}); err != nil {
+	if err := first.API.Do(t.Context(), joinapi.DecideJoinOp, joinapi.DecideJoinInput{ID: r.ID, Body: joinapi.DecideJoin{}}); err != nil {
 		t.Fatal(err)
 	}
 	if err := <-j.done; err == nil || !strings.Contains(err.Error(), "rejected the request") {
@@ -149,7 +151,7 @@ func TestJoinRefused(t *testing.T) {
 		t.Error("the cluster's key is there")
 	}
 	// A decision is one: another is a conflict.
-	err := first.API.DecideJoin(t.Context(), r.ID, api.DecideJoin{Approve: true})
+	err := first.API.Do(t.Context(), joinapi.DecideJoinOp, joinapi.DecideJoinInput{ID: r.ID, Body: joinapi.DecideJoin{Approve: true}})
 	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusConflict {
 		t.Errorf("after the refusal: %v", err)
 	}
@@ -170,15 +172,15 @@ func TestJoinTokenIsNotGood(t *testing.T) {
 	}); err != nil {
 		t.Fatal(err)
 	}
-	good, err := cluster.ParseJoinToken(first.JoinToken(api.CreateJoinToken{}).Token)
+	good, err := cluster.ParseJoinToken(first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	if err != nil {
 		t.Fatal(err)
 	}
-	revoked, err := cluster.ParseJoinToken(first.JoinToken(api.CreateJoinToken{}).Token)
+	revoked, err := cluster.ParseJoinToken(first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := first.API.DeleteJoinToken(t.Context(), revoked.ID); err != nil {
+	if err := first.API.Do(t.Context(), joinapi.DeleteJoinToken, wire.ID{ID: revoked.ID}); err != nil {
 		t.Fatal(err)
 	}
 	guess := cluster.NewJoinToken(good.CA, good.Addresses)
@@ -289,7 +291,7 @@ func certificateOf(t *testing.T, dir, name string) (tls.Certificate, *x509.Certi
 func TestJoinSendsNothingToStrangers(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
-	token, err := cluster.ParseJoinToken(first.JoinToken(api.CreateJoinToken{}).Token)
+	token, err := cluster.ParseJoinToken(first.JoinToken(joinapi.CreateJoinToken{}).Token)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -345,7 +347,7 @@ func TestJoinSendsNothingToStrangers(t *testing.T) {
 func TestJoinFromAnotherBox(t *testing.T) {
 	t.Parallel()
 	first := nodetest.Start(t, nodetest.Options{Settings: quick})
-	token := first.JoinToken(api.CreateJoinToken{}).Token
+	token := first.JoinToken(joinapi.CreateJoinToken{}).Token
 	dir := filepath.Join(t.TempDir(), "box")
 	in := joining.Config{Dir: dir, Values: map[string]string{"name": "box"}, Token: token}
 	_, err := joining.Join(t.Context(), joining.FromBox(in, "another host"))

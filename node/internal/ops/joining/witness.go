@@ -8,8 +8,8 @@ import (
 	"slices"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/wire/joinapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/replica"
@@ -30,49 +30,49 @@ func witnessHash(secret string) string { return cluster.HashJoinSecret("witness 
 // Witness takes a witness into the group that keeps the ODB, and gives it a certificate but
 // none of the cluster's keys. Who is in already gets another certificate without a token:
 // only it has the key. Denied means that it guesses, or was removed.
-func (a *Admission) Witness(ctx context.Context, in api.WitnessAsk) (api.WitnessAnswer, error) {
+func (a *Admission) Witness(ctx context.Context, in joinapi.WitnessAsk) (joinapi.WitnessAnswer, error) {
 	const op = "join as a witness"
 	if _, port, err := net.SplitHostPort(in.Address); err != nil || port == "" {
-		return api.WitnessAnswer{}, odb.Errorf(odb.Invalid, op, in.Name, "the address %q is not HOST:PORT", in.Address)
+		return joinapi.WitnessAnswer{}, odb.Errorf(odb.Invalid, op, in.Name, "the address %q is not HOST:PORT", in.Address)
 	}
 	name := odb.CleanName(in.Name)
 	if err := odb.CheckName(name); err != nil {
-		return api.WitnessAnswer{}, odb.Errorf(odb.Invalid, op, in.Name, "%w", err)
+		return joinapi.WitnessAnswer{}, odb.Errorf(odb.Invalid, op, in.Name, "%w", err)
 	}
 	id, err := idOfRequest(in.Request)
 	if err != nil {
-		return api.WitnessAnswer{}, odb.Errorf(odb.Invalid, op, in.Name, "the request does not prove possession of a private key")
+		return joinapi.WitnessAnswer{}, odb.Errorf(odb.Invalid, op, in.Name, "the request does not prove possession of a private key")
 	}
 	all, err := a.cfg.Witnesses.Witnesses()
 	if err != nil {
-		return api.WitnessAnswer{}, err
+		return joinapi.WitnessAnswer{}, err
 	}
 	if !slices.ContainsFunc(all, func(w replica.Witness) bool { return w.ID == id }) {
 		if in.Token == "" {
-			return api.WitnessAnswer{}, odb.Errorf(odb.Denied, op, in.Name, "it is not a witness of this cluster, or has been removed")
+			return joinapi.WitnessAnswer{}, odb.Errorf(odb.Denied, op, in.Name, "it is not a witness of this cluster, or has been removed")
 		}
 		if v, taken := a.cfg.Roster.View(name); taken {
-			return api.WitnessAnswer{}, odb.Errorf(odb.Conflict, op, in.Name, "the node %s already has this name; choose another with --name", v.ID)
+			return joinapi.WitnessAnswer{}, odb.Errorf(odb.Conflict, op, in.Name, "the node %s already has this name; choose another with --name", v.ID)
 		}
 		if slices.ContainsFunc(all, func(w replica.Witness) bool { return w.Name == name }) {
-			return api.WitnessAnswer{}, odb.Errorf(odb.Conflict, op, in.Name, "another witness already has this name; choose another with --name, or remove that witness: signalbox witness remove %s", shellword.Quote(name))
+			return joinapi.WitnessAnswer{}, odb.Errorf(odb.Conflict, op, in.Name, "another witness already has this name; choose another with --name, or remove that witness: signalbox witness remove %s", shellword.Quote(name))
 		}
 		if _, err := a.cfg.Store.UseJoinToken(ctx, in.Token, witnessHash(in.Secret)); err != nil {
-			return api.WitnessAnswer{}, err
+			return joinapi.WitnessAnswer{}, err
 		}
 		if err := a.cfg.Witnesses.AddWitness(ctx, replica.Witness{ID: id, Name: name, At: in.Address}); err != nil {
-			return api.WitnessAnswer{}, err
+			return joinapi.WitnessAnswer{}, err
 		}
 	}
 	return a.witnessAnswer(in.Request)
 }
 
-func (a *Admission) witnessAnswer(request []byte) (api.WitnessAnswer, error) {
+func (a *Admission) witnessAnswer(request []byte) (joinapi.WitnessAnswer, error) {
 	dsn, err := odb.ParseDSN(a.cfg.ODB())
 	if err != nil {
-		return api.WitnessAnswer{}, err
+		return joinapi.WitnessAnswer{}, err
 	}
-	out := api.WitnessAnswer{Cluster: a.cfg.Cluster, Group: dsn.Group, Network: a.cfg.Network, UpgradeKeys: a.cfg.UpgradeKeys}
+	out := joinapi.WitnessAnswer{Cluster: a.cfg.Cluster, Group: dsn.Group, Network: a.cfg.Network, UpgradeKeys: a.cfg.UpgradeKeys}
 	if out.Certificate, err = a.cfg.Certify(request); err != nil {
 		return out, err
 	}

@@ -7,34 +7,35 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/wire/keyapi"
 	"signalbox.internal/odb"
 )
 
 // Forget deletes all keys except the primary, after re-encrypting the failed messages in the message logs.
 // A dry run reports the revisions that need the keys.
-func (k *Rotator) Forget(c *endpoint.Call, in api.ForgetKeys) (api.ForgottenKeys, error) {
+func (k *Rotator) Forget(c *endpoint.Call, in keyapi.ForgetKeys) (keyapi.ForgottenKeys, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	snap, err := c.Env.Newest(c.Context())
 	if err != nil {
-		return api.ForgottenKeys{}, err
+		return keyapi.ForgottenKeys{}, err
 	}
 	primary := k.Keys.Primary()
 	for def := range snap.All() {
 		if _, stale := sealedWith(snap, def, primary); stale {
-			return api.ForgottenKeys{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "%s is still encrypted with a key other than %s; rotate the keys first (signalbox secrets rotate)", def.Key(), primary)
+			return keyapi.ForgottenKeys{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "%s is still encrypted with a key other than %s; rotate the keys first (signalbox secrets rotate)", def.Key(), primary)
 		}
 	}
 	needed, err := k.neededKeys(c.Context())
 	if err != nil {
-		return api.ForgottenKeys{}, err
+		return keyapi.ForgottenKeys{}, err
 	}
-	out := api.ForgottenKeys{Keys: []api.ForgottenKey{}}
+	out := keyapi.ForgottenKeys{Keys: []keyapi.ForgottenKey{}}
 	var ids []string
 	for _, id := range k.Keys.IDs() {
 		if id != primary {
 			ids = append(ids, id)
-			out.Keys = append(out.Keys, api.ForgottenKey{ID: id, First: needed[id].first, Last: needed[id].last})
+			out.Keys = append(out.Keys, keyapi.ForgottenKey{ID: id, First: needed[id].first, Last: needed[id].last})
 		}
 	}
 	c.About("key", ids...)
@@ -42,16 +43,16 @@ func (k *Rotator) Forget(c *endpoint.Call, in api.ForgetKeys) (api.ForgottenKeys
 		return out, nil
 	}
 	if err := k.checkMessageKeys(c.Context(), primary, ids); err != nil {
-		return api.ForgottenKeys{}, err
+		return keyapi.ForgottenKeys{}, err
 	}
 	if err := k.Factors.CheckFactorKeys(c.Context()); err != nil {
-		return api.ForgottenKeys{}, err
+		return keyapi.ForgottenKeys{}, err
 	}
 	if err := k.Failures.ReencryptFailures(c.Context(), primary); err != nil {
-		return api.ForgottenKeys{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "no key was deleted, because failed messages could not be re-encrypted: %v", err)
+		return keyapi.ForgottenKeys{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "no key was deleted, because failed messages could not be re-encrypted: %v", err)
 	}
 	if err := k.Keys.Forget(ids...); err != nil {
-		return api.ForgottenKeys{}, err
+		return keyapi.ForgottenKeys{}, err
 	}
 	out.Done = true
 	c.Audit("keys forgotten", "keys", ids)

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/durable"
+	"signalbox.internal/node/wire/keyapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -19,14 +20,14 @@ import (
 const reencryptFor = 10 * time.Second
 
 // finishRotation continues a rotation whose definitions are done with the stored messages and second factors.
-func (k *Rotator) finishRotation(ctx context.Context, r api.Rotation) (api.Rotation, error) {
+func (k *Rotator) finishRotation(ctx context.Context, r keyapi.Rotation) (keyapi.Rotation, error) {
 	progress, err := k.Messages.Reencrypt(ctx, reencryptFor)
 	r.Messages = progress.Values
 	if err != nil || !progress.Finished {
 		return r, err
 	}
 	if progress.Unreadable > 0 {
-		r.Failed = append(r.Failed, api.UnsealProblem{Kind: "odb", Name: "messages", Reason: fmt.Sprintf(
+		r.Failed = append(r.Failed, keyapi.UnsealProblem{Kind: "odb", Name: "messages", Reason: fmt.Sprintf(
 			"%d stored values cannot be decrypted; start a node that has their key, or delete them (signalbox topics purge CHANNEL --unreadable, and discard such dead letters); decide such unknown outcomes", progress.Unreadable)})
 	}
 	if err := k.Factors.ReencryptFactors(ctx, &r); err != nil {

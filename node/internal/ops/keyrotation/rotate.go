@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/keyapi"
 	"signalbox.internal/odb"
 )
 
@@ -27,16 +28,16 @@ const (
 
 // Rotate performs one batch of a rotation. Without a key in the request, it resumes an interrupted rotation
 // or generates a new key.
-func (k *Rotator) Rotate(c *endpoint.Call, in api.RotateKeys) (api.Rotation, error) {
+func (k *Rotator) Rotate(c *endpoint.Call, in keyapi.RotateKeys) (keyapi.Rotation, error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	snap, err := c.Env.Newest(c.Context()) // that the ODB is there is known before a key is made
 	if err != nil {
-		return api.Rotation{}, err
+		return keyapi.Rotation{}, err
 	}
 	key, err := k.rotationKey(c, in.Key)
 	if err != nil {
-		return api.Rotation{}, err
+		return keyapi.Rotation{}, err
 	}
 	for try := 0; ; try++ {
 		part := k.nextPart(c, snap, key, rotateBatch>>try)
@@ -51,10 +52,10 @@ func (k *Rotator) Rotate(c *endpoint.Call, in api.RotateKeys) (api.Rotation, err
 		}
 		// Somebody has changed one of them since it was read: again, with what is so now.
 		if c.Server.Problem(err).Status != http.StatusConflict || try == rotateTries {
-			return api.Rotation{}, err
+			return keyapi.Rotation{}, err
 		}
 		if snap, err = c.Env.Newest(c.Context()); err != nil {
-			return api.Rotation{}, err
+			return keyapi.Rotation{}, err
 		}
 	}
 }
@@ -86,13 +87,13 @@ func (k *Rotator) rotationKey(c *endpoint.Call, asked string) (string, error) {
 
 // part is one part of a rotation: how far it is, and what comes next.
 type part struct {
-	api.Rotation
+	keyapi.Rotation
 	changes []odb.Change
 }
 
 // nextPart re-seals at most n definitions that another key has sealed.
 func (k *Rotator) nextPart(c *endpoint.Call, snap *odb.Snapshot, key string, n int) part {
-	p := part{Rotation: api.Rotation{Key: key, Failed: []api.UnsealProblem{}, Revision: snap.Revision()}}
+	p := part{Rotation: keyapi.Rotation{Key: key, Failed: []keyapi.UnsealProblem{}, Revision: snap.Revision()}}
 	for def := range snap.All() {
 		sealed, stale := sealedWith(snap, def, key)
 		switch {
@@ -103,7 +104,7 @@ func (k *Rotator) nextPart(c *endpoint.Call, snap *odb.Snapshot, key string, n i
 		case len(p.changes) < max(n, 1):
 			spec, err := k.resealed(def)
 			if err != nil {
-				p.Failed = append(p.Failed, api.UnsealProblem{Kind: def.Kind, Name: def.Name, Reason: problemText(c.Server.Problem(err))})
+				p.Failed = append(p.Failed, keyapi.UnsealProblem{Kind: def.Kind, Name: def.Name, Reason: problemText(c.Server.Problem(err))})
 				break
 			}
 			p.changes = append(p.changes, odb.Change{Op: odb.Update, Kind: def.Kind, Name: def.Name, Base: def.Version, Spec: spec})

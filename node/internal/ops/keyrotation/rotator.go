@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/durable"
+	"signalbox.internal/node/wire/keyapi"
 )
 
 // Rotator rotates and deletes keys on behalf of the callers of admin operations. A node has one.
@@ -53,7 +53,7 @@ type Failures interface {
 // Factors are the second factors of accounts; *access.Manager implements it.
 type Factors interface {
 	// ReencryptFactors encrypts them with the primary key, and adds the unreadable ones to r.
-	ReencryptFactors(ctx context.Context, r *api.Rotation) error
+	ReencryptFactors(ctx context.Context, r *keyapi.Rotation) error
 	// CheckFactorKeys returns a conflict if one of them needs an old key.
 	CheckFactorKeys(ctx context.Context) error
 }

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/keyapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/syserr"
 )
@@ -75,9 +75,9 @@ func (g *Gossip) take(_ context.Context, s keyStep) ([]string, error) {
 // Rotate changes the key on all nodes: install on all, confirm all, use on all, confirm,
 // remove the old ones. A node that is off stops it before the new key is used by anybody,
 // unless it said goodbye or its port refuses connections: it gets the keys when it comes back.
-func (g *Gossip) Rotate(ctx context.Context) (api.KeyRotation, error) {
+func (g *Gossip) Rotate(ctx context.Context) (keyapi.KeyRotation, error) {
 	key := cluster.NewGossipKey()
-	out := api.KeyRotation{Key: cluster.GossipKeyID(key)}
+	out := keyapi.KeyRotation{Key: cluster.GossipKeyID(key)}
 	generation := max(time.Now().UnixMilli(), g.cfg.Keys.Ring().Generation+1) // two at a time: the later one wins
 	for _, step := range []keyStep{{Op: stepInstall, Key: key}, {Op: stepUse, ID: out.Key, Generation: generation}, {Op: stepKeep, ID: out.Key}} {
 		var err error
@@ -94,12 +94,12 @@ func (g *Gossip) Rotate(ctx context.Context) (api.KeyRotation, error) {
 }
 
 // takeAll has every node take a step and tells which keys each has then.
-func (g *Gossip) takeAll(ctx context.Context, step keyStep) ([]api.KeyedNode, error) {
-	var nodes []api.KeyedNode
+func (g *Gossip) takeAll(ctx context.Context, step keyStep) ([]keyapi.KeyedNode, error) {
+	var nodes []keyapi.KeyedNode
 	var errs []error
 	own := func(ctx context.Context) ([]string, error) { return g.take(ctx, step) }
 	for _, r := range peer.AskAll(ctx, g.cfg.Nodes, "/gossip-keys", step, own) {
-		k := api.KeyedNode{Name: r.Node.Name, Keys: r.Answer}
+		k := keyapi.KeyedNode{Name: r.Node.Name, Keys: r.Answer}
 		switch {
 		case r.Err != nil && r.Node.State == cluster.Down, syserr.Is(r.Err, syserr.ConnectionRefused):
 			k.Error = "it is down and will receive the keys when it returns"

@@ -7,11 +7,11 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/keyapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 	"signalbox.internal/odb/textlimit"
@@ -56,7 +56,7 @@ func (r *Replacement) carryOn(ctx context.Context) {
 // replacing is a replacement in the hands of the node that drives it.
 type replacing struct {
 	*Replacement
-	now     api.KeyReplacement
+	now     keyapi.KeyReplacement
 	entered time.Time // the present step, by this driver
 	life    context.Context
 }
@@ -102,7 +102,7 @@ func (r *Replacement) drive(ctx, life context.Context) bool {
 
 // step takes the present step and, when all nodes have confirmed it, goes to the next one.
 func (d *replacing) step(ctx context.Context) error {
-	if d.now.Step == api.ReplaceTrust {
+	if d.now.Step == keyapi.ReplaceTrust {
 		before := d.now
 		if err := d.draw(&d.now); err != nil {
 			return err
@@ -111,19 +111,19 @@ func (d *replacing) step(ctx context.Context) error {
 			return nil // nobody hears of them before they are written down
 		}
 	}
-	if d.now.Step == api.ReplaceGossip {
+	if d.now.Step == keyapi.ReplaceGossip {
 		return d.replaceGossip(ctx)
 	}
-	if d.now.Step == api.ReplaceShow && time.Since(d.entered) < d.cfg.Notice {
+	if d.now.Step == keyapi.ReplaceShow && time.Since(d.entered) < d.cfg.Notice {
 		return nil // clients that are connected learn of the new authority meanwhile
 	}
 	if d.now.Waiting = d.confirm(ctx); len(d.now.Waiting) > 0 {
 		return nil
 	}
 	switch d.now.Step {
-	case api.ReplaceTrust:
-		d.enter(api.ReplaceGossip)
-	case api.ReplaceSecrets:
+	case keyapi.ReplaceTrust:
+		d.enter(keyapi.ReplaceGossip)
+	case keyapi.ReplaceSecrets:
 		if err := d.reencryptMessages(ctx); err != nil {
 			return err
 		}
@@ -133,13 +133,13 @@ func (d *replacing) step(ctx context.Context) error {
 		if err := d.reseal(ctx); err != nil {
 			return err
 		}
-		d.enter(api.ReplaceShow)
-	case api.ReplaceShow:
-		d.enter(api.ReplaceDrop)
+		d.enter(keyapi.ReplaceShow)
+	case keyapi.ReplaceShow:
+		d.enter(keyapi.ReplaceDrop)
 	default:
-		d.enter(api.ReplaceDrop)
+		d.enter(keyapi.ReplaceDrop)
 		ended := d.now.Since
-		d.now.State, d.now.Ended = api.ReplacementDone, &ended
+		d.now.State, d.now.Ended = keyapi.ReplacementDone, &ended
 	}
 	return nil
 }
@@ -150,22 +150,22 @@ func (d *replacing) enter(step string) {
 }
 
 // confirm has every node take the present step and returns those that have not.
-func (d *replacing) confirm(ctx context.Context) []api.WaitingNode {
+func (d *replacing) confirm(ctx context.Context) []keyapi.WaitingNode {
 	pair, there := d.cfg.Authority.Pair(d.now.Authority)
 	if !there {
-		return []api.WaitingNode{{Name: d.cfg.Node, Error: "it does not have the new CA; another node will take over"}}
+		return []keyapi.WaitingNode{{Name: d.cfg.Node, Error: "it does not have the new CA; another node will take over"}}
 	}
 	if err := d.cfg.Refresh(ctx); err != nil {
-		return []api.WaitingNode{{Name: d.cfg.Node, Error: textlimit.Runes(err.Error(), longestReason)}}
+		return []keyapi.WaitingNode{{Name: d.cfg.Node, Error: textlimit.Runes(err.Error(), longestReason)}}
 	}
 	ctx, cancel := context.WithTimeout(ctx, confirmTime)
 	defer cancel()
 	order := replaceOrder{Step: d.now.Step, Authority: pair, Ring: d.cfg.Ring.Text(), Key: d.now.Key}
 	own := func(ctx context.Context) ([]string, error) { return d.obey(ctx, order) }
-	var waiting []api.WaitingNode
+	var waiting []keyapi.WaitingNode
 	for _, a := range peer.AskAll(ctx, d.cfg.Nodes, replacePath, order, own) {
 		if a.Err != nil && len(waiting) < mostWaiting {
-			waiting = append(waiting, api.WaitingNode{Name: a.Node.Name, Error: textlimit.Runes(a.Err.Error(), longestReason)})
+			waiting = append(waiting, keyapi.WaitingNode{Name: a.Node.Name, Error: textlimit.Runes(a.Err.Error(), longestReason)})
 		}
 	}
 	return waiting
@@ -177,14 +177,14 @@ func (d *replacing) replaceGossip(ctx context.Context) error {
 	d.now.Waiting = nil
 	for _, n := range out.Nodes {
 		if n.Error != "" && len(d.now.Waiting) < mostWaiting {
-			d.now.Waiting = append(d.now.Waiting, api.WaitingNode{Name: n.Name, Error: textlimit.Runes(n.Error, longestReason)})
+			d.now.Waiting = append(d.now.Waiting, keyapi.WaitingNode{Name: n.Name, Error: textlimit.Runes(n.Error, longestReason)})
 		}
 	}
 	if err != nil || !out.Complete {
 		return err
 	}
 	d.now.Waiting = nil
-	d.enter(api.ReplaceSecrets)
+	d.enter(keyapi.ReplaceSecrets)
 	return nil
 }
 

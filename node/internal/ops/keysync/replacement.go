@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/credential"
 	"signalbox.internal/node/internal/storage/durable"
+	"signalbox.internal/node/wire/keyapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/shellword"
 	"signalbox.internal/odb/textlimit"
@@ -62,7 +62,7 @@ type ReplacementConfig struct {
 	Trusts func()
 	Active func() bool // it serves and is not about to stop: it may drive a replacement
 	// Ended is told of a replacement that is over, by the node that drove it last.
-	Ended  func(api.KeyReplacement)
+	Ended  func(keyapi.KeyReplacement)
 	Notice time.Duration // how long clients have to learn of the new authority; 0: the usual time
 	Log    *slog.Logger
 }
@@ -83,7 +83,7 @@ func NewReplacement(cfg ReplacementConfig) *Replacement {
 }
 
 // State tells how far the last replacement has come.
-func (r *Replacement) State(ctx context.Context) (api.KeyReplacement, error) {
+func (r *Replacement) State(ctx context.Context) (keyapi.KeyReplacement, error) {
 	now, err := r.load(ctx)
 	if own, ok := r.cfg.Authority.Pair(now.Authority); ok {
 		now.CACert = string(own.Cert)
@@ -107,7 +107,7 @@ func (r *Replacement) Warnings(ctx context.Context) (out []string) {
 // void, and begins to replace the keys. keep is the id of the one token that stays. One that
 // is under way goes on, without those nodes. Conflict, before anything happens, when a node
 // that is not named does not answer: it would be shut out without a word.
-func (r *Replacement) Begin(ctx context.Context, in api.ReplaceKeys, by, keep string) (api.KeyReplacement, error) {
+func (r *Replacement) Begin(ctx context.Context, in keyapi.ReplaceKeys, by, keep string) (keyapi.KeyReplacement, error) {
 	now, err := r.load(ctx)
 	if err == nil && now.Over() {
 		err = r.allAnswer(ctx, in.Without)
@@ -124,8 +124,8 @@ func (r *Replacement) Begin(ctx context.Context, in api.ReplaceKeys, by, keep st
 	if !now.Over() {
 		return r.State(ctx)
 	}
-	now = api.KeyReplacement{
-		ID: odb.NewID(), State: api.ReplacementRunning, Step: api.ReplaceTrust, By: by, Begun: time.Now().UTC(), Driver: r.cfg.Node,
+	now = keyapi.KeyReplacement{
+		ID: odb.NewID(), State: keyapi.ReplacementRunning, Step: keyapi.ReplaceTrust, By: by, Begun: time.Now().UTC(), Driver: r.cfg.Node,
 		Without: in.Without, Before: r.cfg.Authority.Fingerprint(),
 	}
 	now.Since = now.Begun
@@ -202,7 +202,7 @@ func (r *Replacement) deleteTokens(ctx context.Context, keepAll bool, keep strin
 
 // draw makes the new authority and the new key that seals secrets, unless this node has
 // those that a replacement names.
-func (r *Replacement) draw(now *api.KeyReplacement) error {
+func (r *Replacement) draw(now *keyapi.KeyReplacement) error {
 	if _, there := r.cfg.Authority.Pair(now.Authority); !there {
 		next, err := r.cfg.Authority.Successor()
 		if err == nil {
@@ -222,15 +222,15 @@ func (r *Replacement) draw(now *api.KeyReplacement) error {
 	return err
 }
 
-func (r *Replacement) load(ctx context.Context) (api.KeyReplacement, error) {
-	now := api.KeyReplacement{State: api.ReplacementNone}
+func (r *Replacement) load(ctx context.Context) (keyapi.KeyReplacement, error) {
+	now := keyapi.KeyReplacement{State: keyapi.ReplacementNone}
 	if _, err := smallstate.KeyReplacement.Load(ctx, r.cfg.Store, &now); err != nil {
 		return now, fmt.Errorf("read key replacement state: %w", err)
 	}
 	return now, nil
 }
 
-func (r *Replacement) save(ctx context.Context, now api.KeyReplacement) error {
+func (r *Replacement) save(ctx context.Context, now keyapi.KeyReplacement) error {
 	return smallstate.KeyReplacement.Save(ctx, r.cfg.Store, now)
 }
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/keyapi"
 )
 
 const replacePath = "/replace-keys"
@@ -40,25 +40,25 @@ func (r *Replacement) obey(_ context.Context, o replaceOrder) ([]string, error) 
 		do   func() error
 	}
 	steps := []step{
-		{api.ReplaceTrust, func() error {
+		{keyapi.ReplaceTrust, func() error {
 			if _, err := r.cfg.Ring.Adopt(o.Ring, nil); err != nil {
 				return err
 			}
 			return r.cfg.Authority.Install(o.Authority)
 		}},
-		{api.ReplaceSecrets, func() error {
+		{keyapi.ReplaceSecrets, func() error {
 			if r.cfg.Ring.Primary() == o.Key {
 				return nil
 			}
 			return r.cfg.Ring.Promote(o.Key)
 		}},
-		{api.ReplaceShow, func() error {
+		{keyapi.ReplaceShow, func() error {
 			if err := r.cfg.Authority.Use(id); err != nil {
 				return err
 			}
 			return r.cfg.Renew()
 		}},
-		{api.ReplaceDrop, func() error {
+		{keyapi.ReplaceDrop, func() error {
 			if err := r.cfg.Authority.Keep(id); err != nil {
 				return err
 			}

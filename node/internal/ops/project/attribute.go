@@ -6,23 +6,23 @@ import (
 	"encoding/json"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
 // question asks who set the value of a field, or last changed a definition or package if field is empty.
 type question struct {
 	kind, field string
-	answer      **api.Attribution
+	answer      **promotionapi.Attribution
 	latest      *odb.LogEntry // the newest change of the value
 }
 
 // AttributeItems sets who made the local changes among the items of a merge.
-func (h History) AttributeItems(ctx context.Context, j Journal, items []api.MergeItem) {
+func (h History) AttributeItems(ctx context.Context, j Journal, items []promotionapi.MergeItem) {
 	open := map[string][]*question{}
 	for i, item := range items {
-		if item.Cause == api.CauseTarget || item.Cause == api.CauseBoth || item.Cause == api.CauseNoOrigin {
+		if item.Cause == promotionapi.CauseTarget || item.Cause == promotionapi.CauseBoth || item.Cause == promotionapi.CauseNoOrigin {
 			open[item.TargetID] = append(open[item.TargetID], &question{kind: item.Kind, field: item.Field, answer: &items[i].Changed})
 		}
 	}
@@ -30,7 +30,7 @@ func (h History) AttributeItems(ctx context.Context, j Journal, items []api.Merg
 }
 
 // AttributeDrift sets who made each change.
-func (h History) AttributeDrift(ctx context.Context, j Journal, items []api.DriftItem) {
+func (h History) AttributeDrift(ctx context.Context, j Journal, items []promotionapi.DriftItem) {
 	open := map[string][]*question{}
 	for i, item := range items {
 		open[item.TargetID] = append(open[item.TargetID], &question{kind: item.Kind, field: item.Field, answer: &items[i].Changed})
@@ -48,7 +48,7 @@ func (h History) attribute(ctx context.Context, j Journal, open map[string][]*qu
 		recorded[r.Revision] = recorded[r.Revision] || !r.Later
 	}
 	_ = h.each(ctx, 0, func(r odb.Revision) bool { // authors are optional
-		by := &api.Attribution{Revision: r.Revision, At: r.At, Actor: r.Actor.Name, Reason: r.Reason}
+		by := &promotionapi.Attribution{Revision: r.Revision, At: r.At, Actor: r.Actor.Name, Reason: r.Reason}
 		// Deletions come last, because a removed service does not show the new version of its package.
 		slices.SortStableFunc(r.Changes, func(a, b odb.LogEntry) int { return len(b.After) - len(a.After) })
 		for _, e := range r.Changes {
@@ -65,7 +65,7 @@ func (h History) attribute(ctx context.Context, j Journal, open map[string][]*qu
 
 // consider reports whether a change is the final answer. Undoing a promotion only restores a value,
 // so the search then continues for the local change that set it.
-func (q *question) consider(e odb.LogEntry, by *api.Attribution, local bool) bool {
+func (q *question) consider(e odb.LogEntry, by *promotionapi.Attribution, local bool) bool {
 	if !touches(e, q.field) {
 		return false
 	}

@@ -8,11 +8,11 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -129,13 +129,13 @@ func (c *cluster) merge(in merge.Input) merge.Result {
 	c.t.Helper()
 	r := c.plan(in)
 	if applicable(r) {
-		r.Origins.Stamp(in.Source, api.Attribution{}, "")
+		r.Origins.Stamp(in.Source, promotionapi.Attribution{}, "")
 		c.commit(r.Changes, r.Origins)
 	}
 	return r
 }
 
-func (c *cluster) revert(revision int64, answers api.MergeAnswers) merge.Result {
+func (c *cluster) revert(revision int64, answers promotionapi.MergeAnswers) merge.Result {
 	c.t.Helper()
 	j, now := c.journal(), c.snap()
 	r := c.resolve(merge.Revert(merge.Version{Snapshot: c.at(revision - 1), Origins: j.At(revision - 1)},

@@ -6,16 +6,16 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 const keptFiles = " {transport: file, connection: vault, service: s, file: {after: keep}};"
 
 func wantRisk(t *testing.T, r merge.Result, code, part string) {
 	t.Helper()
-	if !slices.ContainsFunc(r.Risks, func(n api.MergeNotice) bool { return n.Code == code && strings.Contains(n.Message, part) }) {
+	if !slices.ContainsFunc(r.Risks, func(n promotionapi.MergeNotice) bool { return n.Code == code && strings.Contains(n.Message, part) }) {
 		t.Errorf("got the risks %v, want %s with %s", r.Risks, code, part)
 	}
 }
@@ -49,13 +49,13 @@ func TestReplacedChannelWithAPosition(t *testing.T) {
 	}
 	test.do("channel/f2" + keptFiles)
 	pruning()
-	prod.revert(prod.snap().Revision(), api.MergeAnswers{})
+	prod.revert(prod.snap().Revision(), promotionapi.MergeAnswers{})
 	wantRisk(t, pruning(), "reads_from_start", "channel/f2")
 	test.do("channel/f2 -; channel/f3" + keptFiles)
 	for range 2 {
 		wantSummary(t, pruning(), "copy channel/f3/name source_changed")
 		wantSummary(t, pruning(), "")
-		wantSummary(t, prod.revert(prod.snap().Revision(), api.MergeAnswers{}), "copy channel/f2/name source_changed")
+		wantSummary(t, prod.revert(prod.snap().Revision(), promotionapi.MergeAnswers{}), "copy channel/f2/name source_changed")
 	}
 	test.do("channel/f3 {service: bill}")
 	wantSummary(t, pruning("all"), "copy channel/f2 source_changed; conflict channel/f3 duplicate")

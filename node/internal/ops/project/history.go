@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"context"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -41,7 +41,7 @@ func (h History) each(ctx context.Context, before int64, visit func(odb.Revision
 }
 
 // Annotate adds the former names and the last deletion to the source of a complete export.
-func (h History) Annotate(ctx context.Context, source *api.ProjectSource, omit func(kind string) bool) error {
+func (h History) Annotate(ctx context.Context, source *projectapi.ProjectSource, omit func(kind string) bool) error {
 	keys := make(map[string]string, len(source.Definitions))
 	for key, d := range source.Definitions {
 		keys[d.ID] = key

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -160,7 +160,7 @@ func TestSecondMerge(t *testing.T) {
 			test.do(c.test)
 			prod.do(c.prod)
 			in := test.export()
-			in.Prune, in.Answers = c.prune, api.MergeAnswers{Take: strings.Fields(c.take), Keep: strings.Fields(c.keep), Skip: strings.Fields(c.skip)}
+			in.Prune, in.Answers = c.prune, promotionapi.MergeAnswers{Take: strings.Fields(c.take), Keep: strings.Fields(c.keep), Skip: strings.Fields(c.skip)}
 			r := prod.merge(in)
 			wantSummary(t, r, c.want)
 			for key, part := range c.specs {
@@ -244,7 +244,7 @@ func TestPlansAndOriginsHaveNoSecrets(t *testing.T) {
 	docs := ok(odb.ParseDocuments("f", []byte(`[{kind: security, name: s, spec: {type: apikey, key: PLANTED}},
 {kind: outgoing, name: o, spec: {url: "http://a.example?token=PLANTED", headers: {X-Api-Key: PLANTED, Other: "secret:PLANTED"}}}]`)))(t)
 	values := map[string]json.RawMessage{"outgoing/o/proxy.password": []byte(`"PLANTED"`)}
-	r := ok(merge.Merge(merge.Input{Target: new(odb.Snapshot), Documents: docs, Answers: api.MergeAnswers{Values: values}}))(t)
+	r := ok(merge.Merge(merge.Input{Target: new(odb.Snapshot), Documents: docs, Answers: promotionapi.MergeAnswers{Values: values}}))(t)
 	public := []any{r.Items, r.Risks, r.Errors}
 	for _, o := range r.Origins {
 		public = append(public, o)
@@ -264,7 +264,7 @@ func FuzzMerge(f *testing.F) {
 	target, _ := odb.NewSnapshot(1, []odb.Definition{{ID: "1", Kind: "outgoing", Name: "o", Spec: []byte(`{"url":"http://a.example"}`)}})
 	f.Fuzz(func(t *testing.T, text, id, value string) {
 		docs, _ := odb.ParseDocuments("f", []byte(text))
-		answers := api.MergeAnswers{Take: []string{id, "all"}, Values: map[string]json.RawMessage{id: []byte(value)}}
+		answers := promotionapi.MergeAnswers{Take: []string{id, "all"}, Values: map[string]json.RawMessage{id: []byte(value)}}
 		r := ok(merge.Merge(merge.Input{Target: target, Documents: docs, Answers: answers}))(t)
 		promote.Resolve(target, r.Changes, unencrypted)
 		ok(json.Marshal([]any{r.Items, merge.Drift(target, r.Origins)}))(t)

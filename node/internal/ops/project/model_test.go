@@ -9,7 +9,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -171,11 +172,11 @@ func (s *site) editChannel(fresh string, isSource bool) {
 	}
 }
 
-func (s *site) answers() (answers api.MergeAnswers, take bool) {
+func (s *site) answers() (answers promotionapi.MergeAnswers, take bool) {
 	if s.random.IntN(2) == 0 {
-		return api.MergeAnswers{Take: []string{"all"}}, true
+		return promotionapi.MergeAnswers{Take: []string{"all"}}, true
 	}
-	return api.MergeAnswers{Keep: []string{"all"}}, false
+	return promotionapi.MergeAnswers{Keep: []string{"all"}}, false
 }
 
 func hasDuplicateName(all consumers) bool {
@@ -204,7 +205,7 @@ func (s *site) expect(what string, before *odb.Snapshot, want consumers) {
 
 // adopts reports whether a promotion meets a consumer without an origin. Names decide then, which
 // TestFirstMerge covers and the model does not.
-func adopts(base, sent, target consumers, source api.ProjectSource) bool {
+func adopts(base, sent, target consumers, source projectapi.ProjectSource) bool {
 	for own, c := range target {
 		for queue := range sent {
 			former := slices.Contains(source.Definitions[sent[queue][0]].FormerNames, path.Base(c[0]))
@@ -241,7 +242,9 @@ func (s *site) promote(source *site) bool {
 			base.set(queue, sent[queue])
 		}
 	}
-	asked := slices.ContainsFunc(unanswered.Items, func(i api.MergeItem) bool { return i.Kind != "outgoing" && i.Action == api.MergeConflict })
+	asked := slices.ContainsFunc(unanswered.Items, func(i promotionapi.MergeItem) bool {
+		return i.Kind != "outgoing" && i.Action == promotionapi.MergeConflict
+	})
 	r := s.merge(in)
 	if applicable(r) == hasDuplicateName(want) || asked != conflicts {
 		s.t.Fatalf("promotion: %s %v\nwas  %v\nsent %v\nbase %v\nwant %v, conflicts: %t", summary(r), r.Errors, observe(s.t, before), sent, s.base(before.Revision()), want, conflicts)
@@ -254,7 +257,7 @@ func (s *site) promote(source *site) bool {
 	if len(r.Changes) > 0 {
 		s.promoted = before.Revision() + 1
 	}
-	in.Answers = api.MergeAnswers{}
+	in.Answers = promotionapi.MergeAnswers{}
 	if again := s.plan(in); !applicable(again) || len(again.Changes) > 0 {
 		s.t.Fatalf("a repeated promotion is not empty: %s", summary(again))
 	}

@@ -3,8 +3,8 @@ package project
 import (
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 // originStep is what one promotion did to one origin.
@@ -76,7 +76,7 @@ func (j Journal) Superseded(revision int64) bool {
 }
 
 // RevisionsOf lists the revisions at which the origin of a changed definition or package was written, newest first.
-func (j Journal) RevisionsOf(item api.DriftItem) (revisions []int64) {
+func (j Journal) RevisionsOf(item promotionapi.DriftItem) (revisions []int64) {
 	isOrigin := func(o merge.Origin) bool { return o.ID == item.TargetID || o.Kind == item.Kind && o.Name == item.Name }
 	for _, r := range slices.Backward(j.records) {
 		if slices.ContainsFunc(r.Set, isOrigin) {

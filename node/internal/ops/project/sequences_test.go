@@ -6,9 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -85,7 +86,7 @@ func TestFolderAndClusterAlternate(t *testing.T) {
 	wantSummary(t, prod.merge(old), "conflict source older_source; copy pubsub/client source_changed")
 
 	edited := folder()
-	edited.Packages[0].Hash, edited.Source.Definitions["package/billing"] = strings.Repeat("b", 64), api.SourceDefinition{Edited: true}
+	edited.Packages[0].Hash, edited.Source.Definitions["package/billing"] = strings.Repeat("b", 64), projectapi.SourceDefinition{Edited: true}
 	wantSummary(t, prod.merge(edited), "copy package/billing source_changed")
 	skipping := test.export()
 	skipping.Answers.Skip = []string{"all"}
@@ -100,7 +101,7 @@ func TestConflictCitesTheHotfixAfterARevert(t *testing.T) {
 	prod.do(code("bill", "b") + "job/night mine; job/mine {retries: 4}") // revisions 2 to 4
 	test.do(code("bill", "c") + code("added", "c") + "job/night day; job/day {retries: 5}")
 	prod.merge(taking(test.export(), "all"))
-	prod.revert(5, api.MergeAnswers{})
+	prod.revert(5, promotionapi.MergeAnswers{})
 	r, cited := prod.plan(test.export()), ""
 	project.History(prod.db.History).AttributeItems(t.Context(), prod.journal(), r.Items)
 	for _, item := range r.Items {
@@ -208,7 +209,7 @@ func TestReplacedConsumerNeedsPruning(t *testing.T) {
 	test.do("channel/charge -; service/other {engine: go}; channel/pay {transport: topic, topic: {name: orders}, service: other}")
 	in := test.export()
 	for _, in.Prune = range []bool{false, true} {
-		if got := summary(prod.plan(in)); strings.Contains(got, "conflict channel/pay "+api.CauseDuplicate) == in.Prune {
+		if got := summary(prod.plan(in)); strings.Contains(got, "conflict channel/pay "+promotionapi.CauseDuplicate) == in.Prune {
 			t.Errorf("with prune %t: got %s", in.Prune, got)
 		}
 	}
@@ -236,7 +237,7 @@ func TestRestoredSourceOvertakes(t *testing.T) {
 	test.do(code("bill", "c") + code("bill", "d") + code("bill", "e"))
 	export := func(keys ...string) merge.Input {
 		in := test.export(keys...)
-		in.Prune, in.Source.Definitions[merge.RestoreKey] = true, api.SourceDefinition{ID: "first"}
+		in.Prune, in.Source.Definitions[merge.RestoreKey] = true, projectapi.SourceDefinition{ID: "first"}
 		return in
 	}
 	wantSummary(t, prod.merge(taking(export("package/billing"), "all")), "conflict source older_source; copy package/billing source_changed")

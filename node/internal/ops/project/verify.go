@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
@@ -69,10 +68,10 @@ func Affected(changes []odb.LogEntry, needs map[string][]string) []string {
 
 // Readings are the calls by key that a verification compares.
 type Readings struct {
-	Baseline map[string]api.CallOutcomes
+	Baseline map[string]promotionapi.CallOutcomes
 	// First and Second are readings of the same counters, which start one [BaselinePeriod] before First.
 	// For [Work], they start at First.
-	First, Second map[string]api.CallOutcomes
+	First, Second map[string]promotionapi.CallOutcomes
 	Runs          map[string]Runs // of workflows, at Second
 	Incomplete    string          // why successful calls prove nothing, if so
 }
@@ -80,17 +79,17 @@ type Readings struct {
 // Verify judges the calls between two readings. It passes if nothing failed, every busy service was
 // called, and each promotion and changed package has a service that passed; a channel can accept
 // messages that no service has processed yet.
-func (s *Scope) Verify(r Readings) api.CallVerification {
+func (s *Scope) Verify(r Readings) promotionapi.CallVerification {
 	for key, a := range r.First {
 		if b := r.Second[key]; b.Succeeded < a.Succeeded || b.Failed < a.Failed || b.Rejected < a.Rejected {
 			r.Second, r.Incomplete = r.First, "statistics were lost during the verification"
 		}
 	}
-	out := api.CallVerification{Revision: s.Revision.Revision, Result: api.VerificationPassed, Items: []api.VerifiedCalls{}}
+	out := promotionapi.CallVerification{Revision: s.Revision.Revision, Result: promotionapi.VerificationPassed, Items: []promotionapi.VerifiedCalls{}}
 	passed := map[string]bool{}
 	for _, key := range s.Keys() {
 		item := s.verifyKey(key, r)
-		out.Items, passed[key] = append(out.Items, item), item.Kind == "service" && item.Result == api.VerificationPassed
+		out.Items, passed[key] = append(out.Items, item), item.Kind == "service" && item.Result == promotionapi.VerificationPassed
 	}
 	hasPassed := func(keys []string) bool {
 		return slices.ContainsFunc(keys, func(key string) bool { return passed[key] })
@@ -108,23 +107,23 @@ func (s *Scope) Verify(r Readings) api.CallVerification {
 		item := &out.Items[i]
 		key := item.Kind + "/" + item.Name
 		needsCalls := item.Kind == "service" && untested[key] || item.Kind != "channel" && s.subjects[key].required
-		if needsCalls && item.Reason == api.ReasonNoCalls {
-			item.Reason = api.ReasonEarlierUnverified
+		if needsCalls && item.Reason == promotionapi.ReasonNoCalls {
+			item.Reason = promotionapi.ReasonEarlierUnverified
 		}
 		if text := cmp.Or(describeWork(*item, r.Runs[key]), s.describeCalls(*item)); text != "" {
 			details[item.Reason] = append(details[item.Reason], text)
 		}
 	}
-	details[api.ReasonNoCalls] = append(s.idlePackages(hasPassed), unprovenWork(out.Items)...)
+	details[promotionapi.ReasonNoCalls] = append(s.idlePackages(hasPassed), unprovenWork(out.Items)...)
 	switch {
 	case len(out.Items) == 0:
-		details[api.ReasonNothingToCount] = []string{"no service or channel is affected, so there are no calls to count"}
+		details[promotionapi.ReasonNothingToCount] = []string{"no service or channel is affected, so there are no calls to count"}
 	case r.Incomplete != "":
-		details[api.ReasonIncomplete] = []string{r.Incomplete}
+		details[promotionapi.ReasonIncomplete] = []string{r.Incomplete}
 	case s.hotfix != "" && !s.local:
-		details[api.ReasonIncomplete] = []string{s.hotfix + " was changed on this cluster, so no calls here verify the version that other clusters receive"}
+		details[promotionapi.ReasonIncomplete] = []string{s.hotfix + " was changed on this cluster, so no calls here verify the version that other clusters receive"}
 	case len(s.own) > 0 && !hasPassed(s.own), !hasPassed(s.Keys()):
-		details[api.ReasonNoCalls] = []string{"no affected service was called"}
+		details[promotionapi.ReasonNoCalls] = []string{"no affected service was called"}
 	}
 	return conclude(out, details)
 }
@@ -141,64 +140,64 @@ func (s *Scope) idlePackages(hasPassed func(keys []string) bool) (details []stri
 }
 
 // conclude sets the result from the most serious reason that has details.
-func conclude(out api.CallVerification, details map[string][]string) api.CallVerification {
-	failures := []string{api.ReasonCallsFailed, promotionapi.ReasonRunsFailed, promotionapi.ReasonRecordsRejected, api.ReasonEarlierFailure}
-	others := []string{api.ReasonNothingToCount, api.ReasonIncomplete, promotionapi.ReasonRunsUnfinished, api.ReasonSilent, api.ReasonNoCalls, api.ReasonEarlierUnverified}
+func conclude(out promotionapi.CallVerification, details map[string][]string) promotionapi.CallVerification {
+	failures := []string{promotionapi.ReasonCallsFailed, promotionapi.ReasonRunsFailed, promotionapi.ReasonRecordsRejected, promotionapi.ReasonEarlierFailure}
+	others := []string{promotionapi.ReasonNothingToCount, promotionapi.ReasonIncomplete, promotionapi.ReasonRunsUnfinished, promotionapi.ReasonSilent, promotionapi.ReasonNoCalls, promotionapi.ReasonEarlierUnverified}
 	for i, reason := range slices.Concat(failures, others) {
 		if len(details[reason]) > 0 {
-			out.Result, out.Reason, out.Detail = api.NotVerified, reason, strings.Join(details[reason], "; ")
+			out.Result, out.Reason, out.Detail = promotionapi.NotVerified, reason, strings.Join(details[reason], "; ")
 			if i < len(failures) {
-				out.Result = api.VerificationFailed
+				out.Result = promotionapi.VerificationFailed
 			}
 			break
 		}
 	}
 	if isFailure(out.Reason) { // one failure must not hide another
-		out.Detail = strings.Join(slices.Concat(details[api.ReasonCallsFailed], details[promotionapi.ReasonRunsFailed], details[promotionapi.ReasonRecordsRejected]), "; ")
+		out.Detail = strings.Join(slices.Concat(details[promotionapi.ReasonCallsFailed], details[promotionapi.ReasonRunsFailed], details[promotionapi.ReasonRecordsRejected]), "; ")
 	}
 	return out
 }
 
-func (s *Scope) verifyKey(key string, r Readings) api.VerifiedCalls {
+func (s *Scope) verifyKey(key string, r Readings) promotionapi.VerifiedCalls {
 	a, b, sub := r.First[key], r.Second[key], s.subjects[key]
-	item := api.VerifiedCalls{
+	item := promotionapi.VerifiedCalls{
 		Revision: sub.revision, Before: r.Baseline[key],
-		After: api.CallOutcomes{Succeeded: b.Succeeded - a.Succeeded, Failed: b.Failed - a.Failed, Rejected: b.Rejected - a.Rejected},
+		After: promotionapi.CallOutcomes{Succeeded: b.Succeeded - a.Succeeded, Failed: b.Failed - a.Failed, Rejected: b.Rejected - a.Rejected},
 	}
 	item.Kind, item.Name, _ = strings.Cut(key, "/")
 	outweighed := item.After.Succeeded >= max(1, sub.calls) && r.Incomplete == "" && max(sub.revision, s.defs[s.ids[key]].Revision) <= s.Started
 	item.Result = judge(item.Before, item.After)
 	if IsWork(key) {
 		item.Result, item.Reason = judgeWork(item, r.Runs[key])
-		outweighed = outweighed && item.Result == api.VerificationPassed
+		outweighed = outweighed && item.Result == promotionapi.VerificationPassed
 	}
 	switch {
-	case item.Result == api.VerificationFailed:
-		item.Reason = cmp.Or(item.Reason, api.ReasonCallsFailed)
+	case item.Result == promotionapi.VerificationFailed:
+		item.Reason = cmp.Or(item.Reason, promotionapi.ReasonCallsFailed)
 	case sub.hotfixed && !s.local, sub.failed && !outweighed:
-		item.Result, item.Reason = api.VerificationFailed, api.ReasonEarlierFailure
-	case item.Result == api.VerificationPassed, item.Reason != "":
+		item.Result, item.Reason = promotionapi.VerificationFailed, promotionapi.ReasonEarlierFailure
+	case item.Result == promotionapi.VerificationPassed, item.Reason != "":
 	case item.Kind == "service" && max(total(item.Before), total(a)) >= busyCalls:
-		item.Reason = api.ReasonSilent
+		item.Reason = promotionapi.ReasonSilent
 	default:
-		item.Reason = api.ReasonNoCalls
+		item.Reason = promotionapi.ReasonNoCalls
 	}
 	return item
 }
 
 // describeCalls says why an item prevents a pass; empty if it does not.
-func (s *Scope) describeCalls(item api.VerifiedCalls) string {
+func (s *Scope) describeCalls(item promotionapi.VerifiedCalls) string {
 	switch key := item.Kind + "/" + item.Name; item.Reason {
-	case api.ReasonCallsFailed:
+	case promotionapi.ReasonCallsFailed:
 		return fmt.Sprintf("%s: %d of %d calls failed or were rejected", key, item.After.Failed+item.After.Rejected, total(item.After))
-	case api.ReasonEarlierFailure:
+	case promotionapi.ReasonEarlierFailure:
 		if s.subjects[key].hotfixed {
 			return fmt.Sprintf("%s failed with revision %d: %s; copy the hotfix back and promote again", key, item.Revision, merge.HotfixDetail)
 		}
 		return fmt.Sprintf("%s failed with revision %d, which is still active, and has not passed since (successful %s required: %d)", key, item.Revision, unitOf(item.Kind), max(1, s.subjects[key].calls))
-	case api.ReasonSilent:
+	case promotionapi.ReasonSilent:
 		return key + " was busy before, but has had no calls since"
-	case api.ReasonEarlierUnverified:
+	case promotionapi.ReasonEarlierUnverified:
 		if IsWork(key) {
 			return key + " has an earlier change that has not passed, and has had no successful " + unitOf(item.Kind)
 		}
@@ -207,20 +206,20 @@ func (s *Scope) describeCalls(item api.VerifiedCalls) string {
 	return ""
 }
 
-func total(c api.CallOutcomes) int64 { return c.Succeeded + c.Failed + c.Rejected }
+func total(c promotionapi.CallOutcomes) int64 { return c.Succeeded + c.Failed + c.Rejected }
 
-func judge(before, after api.CallOutcomes) string {
+func judge(before, after promotionapi.CallOutcomes) string {
 	switch {
 	case total(after) == 0:
-		return api.NotVerified
+		return promotionapi.NotVerified
 	case after.Succeeded == 0, hasRegressed(before, after):
-		return api.VerificationFailed
+		return promotionapi.VerificationFailed
 	}
-	return api.VerificationPassed
+	return promotionapi.VerificationPassed
 }
 
 // hasRegressed reports whether too many outcomes are failures or rejections.
-func hasRegressed(before, after api.CallOutcomes) bool {
+func hasRegressed(before, after promotionapi.CallOutcomes) bool {
 	calls := float64(total(after))
 	// The limit is the earlier share, plus the margin and three standard deviations.
 	exceeds := func(earlier, now int64, margin float64) bool {

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -19,21 +19,21 @@ func TestVerify(t *testing.T) {
 		before, after calls
 		want          string
 	}{
-		"healthy":                  {calls{80}, calls{20}, api.VerificationPassed},
-		"broken":                   {calls{80}, calls{0, 23}, api.VerificationFailed},
-		"a faulty fix":             {calls{0, 23}, calls{0, 24}, api.VerificationFailed},
-		"a fix that mostly fails":  {calls{0, 23}, calls{2, 22}, api.VerificationFailed},
-		"some failed before":       {calls{75, 5}, calls{0, 64}, api.VerificationFailed},
-		"few calls":                {calls{0, 1}, calls{0, 3}, api.VerificationFailed},
-		"a new required field":     {calls{80}, calls{0, 0, 18}, api.VerificationFailed},
-		"half are rejected":        {calls{80}, calls{9, 0, 9}, api.VerificationFailed},
-		"more fail":                {calls{75, 5}, calls{44, 20}, api.VerificationFailed},
-		"as many fail as before":   {calls{75, 5}, calls{58, 6}, api.VerificationPassed},
-		"only the channel is used": {calls{80}, calls{}, api.NotVerified},
-		"lost statistics":          {calls{0, 9}, calls{5, -2}, api.NotVerified},
+		"healthy":                  {calls{80}, calls{20}, promotionapi.VerificationPassed},
+		"broken":                   {calls{80}, calls{0, 23}, promotionapi.VerificationFailed},
+		"a faulty fix":             {calls{0, 23}, calls{0, 24}, promotionapi.VerificationFailed},
+		"a fix that mostly fails":  {calls{0, 23}, calls{2, 22}, promotionapi.VerificationFailed},
+		"some failed before":       {calls{75, 5}, calls{0, 64}, promotionapi.VerificationFailed},
+		"few calls":                {calls{0, 1}, calls{0, 3}, promotionapi.VerificationFailed},
+		"a new required field":     {calls{80}, calls{0, 0, 18}, promotionapi.VerificationFailed},
+		"half are rejected":        {calls{80}, calls{9, 0, 9}, promotionapi.VerificationFailed},
+		"more fail":                {calls{75, 5}, calls{44, 20}, promotionapi.VerificationFailed},
+		"as many fail as before":   {calls{75, 5}, calls{58, 6}, promotionapi.VerificationPassed},
+		"only the channel is used": {calls{80}, calls{}, promotionapi.NotVerified},
+		"lost statistics":          {calls{0, 9}, calls{5, -2}, promotionapi.NotVerified},
 	} {
-		first := map[string]api.CallOutcomes{"service/s": {Succeeded: c.before[0], Failed: c.before[1], Rejected: c.before[2]}}
-		second := map[string]api.CallOutcomes{
+		first := map[string]promotionapi.CallOutcomes{"service/s": {Succeeded: c.before[0], Failed: c.before[1], Rejected: c.before[2]}}
+		second := map[string]promotionapi.CallOutcomes{
 			"service/s": {Succeeded: c.before[0] + c.after[0], Failed: c.before[1] + c.after[1], Rejected: c.before[2] + c.after[2]}, "channel/c": {Succeeded: 9},
 		}
 		if got := scope.Verify(project.Readings{Baseline: first, First: first, Second: second}); got.Result != c.want {

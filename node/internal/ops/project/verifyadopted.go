@@ -6,14 +6,14 @@ import (
 	"maps"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
 // promotedValue is a field, definition or package that the cluster has as its source sent it.
 type promotedValue struct {
-	api.DriftItem
+	promotionapi.DriftItem
 	optional bool // it was adopted by a source's first promotion, so it need not be called
 }
 
@@ -36,7 +36,7 @@ func (s *Scope) unverifiedValues(j Journal, v Verifications) map[string][]promot
 			}
 			added[o.Key] = o
 			if promotes && now[o.Key].Adopted {
-				item := api.DriftItem{Kind: o.Kind, Name: o.Name, Op: odb.Create, TargetID: o.ID}
+				item := promotionapi.DriftItem{Kind: o.Kind, Name: o.Name, Op: odb.Create, TargetID: o.ID}
 				values[o.ID] = append(values[o.ID], promotedValue{item, base.Latest(o.Source).ID == ""})
 			}
 		}

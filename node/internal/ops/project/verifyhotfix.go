@@ -5,8 +5,8 @@ import (
 	"maps"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -16,11 +16,11 @@ func (s *Scope) addHotfixes(ctx context.Context, h History, j Journal, v Verific
 	s.records = j.countWhile(func(r journalRecord) bool { return r.Revision <= s.Started })
 	s.local = s.Revision.Revision != 0 && !slices.Contains(j.promotions(), s.Revision.Revision)
 	now, settled := j.At(s.Snapshot.Revision()), j.fold(func(r journalRecord) bool { return r.number < v.Records })
-	drift := slices.DeleteFunc(merge.Drift(s.Snapshot, now).Items, func(d api.DriftItem) bool { return d.Op == odb.Rename })
+	drift := slices.DeleteFunc(merge.Drift(s.Snapshot, now).Items, func(d promotionapi.DriftItem) bool { return d.Op == odb.Rename })
 	if len(drift) == 0 {
 		return nil
 	}
-	if i := slices.IndexFunc(drift, func(d api.DriftItem) bool { return !samePromoted(d, settled, now) }); i >= 0 {
+	if i := slices.IndexFunc(drift, func(d promotionapi.DriftItem) bool { return !samePromoted(d, settled, now) }); i >= 0 {
 		s.hotfix = drift[i].Kind + "/" + drift[i].Name
 	}
 	hotfixed := map[int64]bool{}
@@ -34,7 +34,7 @@ func (s *Scope) addHotfixes(ctx context.Context, h History, j Journal, v Verific
 				return err
 			}
 			before, after := j.At(f.Revision-1), j.Committed(f.Revision)
-			hotfixed[f.Revision] = slices.ContainsFunc(drift, func(d api.DriftItem) bool {
+			hotfixed[f.Revision] = slices.ContainsFunc(drift, func(d promotionapi.DriftItem) bool {
 				return !samePromoted(d, before, after) && samePromoted(d, after, now) && changesItem(rev, d)
 			})
 		}
@@ -51,7 +51,7 @@ func (s *Scope) addHotfixes(ctx context.Context, h History, j Journal, v Verific
 }
 
 // samePromoted reports whether two sets of origins agree on what a local change overrides.
-func samePromoted(d api.DriftItem, a, b merge.Origins) bool {
+func samePromoted(d promotionapi.DriftItem, a, b merge.Origins) bool {
 	key := merge.Key{Source: d.Source, ID: d.TargetID}
 	fields := func(all merge.Origins) map[string]string {
 		own := maps.Clone(all[key].Fields)
@@ -62,7 +62,7 @@ func samePromoted(d api.DriftItem, a, b merge.Origins) bool {
 }
 
 // changesItem reports whether a revision changed the field, definition or package of an item.
-func changesItem(rev odb.Revision, d api.DriftItem) bool {
+func changesItem(rev odb.Revision, d promotionapi.DriftItem) bool {
 	return slices.ContainsFunc(rev.Changes, func(e odb.LogEntry) bool {
 		return slices.Contains(changedPackages(e), d.TargetID) || merge.TargetID(e.Kind, e.Name, e.ID) == d.TargetID && touches(e, d.Field)
 	})

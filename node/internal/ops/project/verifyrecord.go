@@ -10,8 +10,8 @@ import (
 	"strconv"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -28,12 +28,12 @@ type Verifications struct {
 
 // failure is an item of a verification that failed. It outlives a revert or a fix, which can be undone.
 type failure struct {
-	ID       string           `json:"id"` // see [merge.TargetID]; for [Work], its key
-	Revision int64            `json:"revision"`
-	Baseline api.CallOutcomes `json:"baseline"`
-	Cleared  time.Time        `json:"cleared,omitzero"` // when any version passed or was accepted
-	Passed   bool             `json:"passed,omitempty"` // the version that failed has passed since
-	Calls    int64            `json:"calls,omitempty"`  // the successful calls that this version needs to pass
+	ID       string                    `json:"id"` // see [merge.TargetID]; for [Work], its key
+	Revision int64                     `json:"revision"`
+	Baseline promotionapi.CallOutcomes `json:"baseline"`
+	Cleared  time.Time                 `json:"cleared,omitzero"` // when any version passed or was accepted
+	Passed   bool                      `json:"passed,omitempty"` // the version that failed has passed since
+	Calls    int64                     `json:"calls,omitempty"`  // the successful calls that this version needs to pass
 }
 
 type failureKey struct {
@@ -45,7 +45,7 @@ func (f failure) key() failureKey { return failureKey{f.ID, f.Revision} }
 
 // callsToOutweigh returns the length of a run of successes that a version with these outcomes
 // produces less than once in 100 attempts. Laplace's estimate allows for small samples.
-func callsToOutweigh(c api.CallOutcomes) int64 {
+func callsToOutweigh(c promotionapi.CallOutcomes) int64 {
 	return int64(math.Ceil(math.Log(0.01) / math.Log(float64(c.Succeeded+1)/float64(total(c)+2))))
 }
 
@@ -91,12 +91,12 @@ func (v *Verifications) Accept(s *Scope, j Journal, revision int64, now time.Tim
 }
 
 // Record adds the failures of a result. If it is final, it also records what has passed.
-func (v *Verifications) Record(s *Scope, result api.CallVerification, final bool, now time.Time) {
+func (v *Verifications) Record(s *Scope, result promotionapi.CallVerification, final bool, now time.Time) {
 	passed := map[string]bool{}
 	for _, item := range result.Items {
 		key := item.Kind + "/" + item.Name
 		id := s.ids[key]
-		passed[id] = final && item.Result == api.VerificationPassed && !s.subjects[key].hotfixed
+		passed[id] = final && item.Result == promotionapi.VerificationPassed && !s.subjects[key].hotfixed
 		if id != "" && isFailure(item.Reason) {
 			v.addFailure(failure{ID: id, Revision: item.Revision, Baseline: item.Before, Calls: callsToOutweigh(item.After)})
 		}
@@ -108,7 +108,7 @@ func (v *Verifications) Record(s *Scope, result api.CallVerification, final bool
 	}
 	v.Failures = slices.DeleteFunc(v.Failures, func(f failure) bool { return f.Passed && now.Sub(f.Cleared) > maxBaselineAge })
 	v.Failures = v.Failures[max(0, len(v.Failures)-maxFailures):]
-	if final && result.Result == api.VerificationPassed {
+	if final && result.Result == promotionapi.VerificationPassed {
 		v.Settled = max(v.Settled, s.Started)
 		if s.hotfix == "" {
 			v.Records = max(v.Records, s.records)

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -46,14 +46,14 @@ type Scope struct {
 
 // subject is the state of a service, channel, workflow or integration.
 type subject struct {
-	revision  int64             // that affects it; 0 if it is not counted
-	failed    bool              // that revision has failed before
-	calls     int64             // the successful calls that outweigh that failure
-	hotfixed  bool              // a local change overrides a promotion that has failed
-	required  bool              // another version has failed, and none has passed since
-	since     time.Time         // its first change that has not passed
-	baseline  *api.CallOutcomes // from before a failure
-	recovered time.Time         // when its last failure was cleared
+	revision  int64                      // that affects it; 0 if it is not counted
+	failed    bool                       // that revision has failed before
+	calls     int64                      // the successful calls that outweigh that failure
+	hotfixed  bool                       // a local change overrides a promotion that has failed
+	required  bool                       // another version has failed, and none has passed since
+	since     time.Time                  // its first change that has not passed
+	baseline  *promotionapi.CallOutcomes // from before a failure
+	recovered time.Time                  // when its last failure was cleared
 }
 
 // Load completes a scope whose exported fields are set.
@@ -190,9 +190,9 @@ func (s *Scope) Changed(key string) bool { return s.changed[key] }
 
 // Baseline returns the calls of each service and channel before its first change that has not passed. The period ends
 // before that change's minute, so a version is compared neither with itself nor with a broken predecessor.
-func (s *Scope) Baseline(count func(from, to time.Time) (map[string]api.CallOutcomes, error)) (baseline map[string]api.CallOutcomes, err error) {
-	baseline = map[string]api.CallOutcomes{}
-	periods := map[int64]map[string]api.CallOutcomes{}
+func (s *Scope) Baseline(count func(from, to time.Time) (map[string]promotionapi.CallOutcomes, error)) (baseline map[string]promotionapi.CallOutcomes, err error) {
+	baseline = map[string]promotionapi.CallOutcomes{}
+	periods := map[int64]map[string]promotionapi.CallOutcomes{}
 	for _, key := range slices.DeleteFunc(s.Keys(), IsWork) {
 		sub := s.subjects[key]
 		if sub.baseline != nil {

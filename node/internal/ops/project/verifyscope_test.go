@@ -10,13 +10,13 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
-type callsByKey = map[string]api.CallOutcomes
+type callsByKey = map[string]promotionapi.CallOutcomes
 
 // scope returns the scope of the newest revision.
 func (c *cluster) scope() (*project.Scope, project.Verifications) {
@@ -45,7 +45,7 @@ func (c *cluster) release(source *cluster, steps string, keep ...string) {
 	if len(r.Errors) > 0 {
 		c.t.Fatal(r.Errors)
 	}
-	var applied api.Attribution
+	var applied promotionapi.Attribution
 	if len(r.Changes) > 0 {
 		applied.Revision = c.snap().Revision() + 1
 	}
@@ -57,7 +57,7 @@ func (c *cluster) release(source *cluster, steps string, keep ...string) {
 func parseCalls(text string) callsByKey {
 	all := callsByKey{}
 	for word := range strings.FieldsSeq(text) {
-		var calls api.CallOutcomes
+		var calls promotionapi.CallOutcomes
 		key, counts, _ := strings.Cut(word, "=")
 		fmt.Sscanf(counts, "%d/%d", &calls.Succeeded, &calls.Failed)
 		if !strings.Contains(key, "/") {
@@ -134,7 +134,7 @@ func TestVerificationSequences(t *testing.T) {
 				case "local":
 					prod.do(rest)
 				case "revert":
-					prod.revert(2, api.MergeAnswers{})
+					prod.revert(2, promotionapi.MergeAnswers{})
 				case "accept":
 					v.Accept(s, prod.journal(), s.Started, time.Now())
 				case "rollback":
@@ -205,7 +205,7 @@ func TestRevertHints(t *testing.T) {
 		return s
 	}
 	first, second := fail("b"), fail("c")
-	prod.revert(second.Started, api.MergeAnswers{})
+	prod.revert(second.Started, promotionapi.MergeAnswers{})
 	reverted, _ := prod.scope()
 	if got := reverted.Reactivated(second, true); len(got) != 1 || !strings.Contains(got[0], fmt.Sprint("revert ", first.Started)) {
 		t.Errorf("got the warnings %q, want one for revision %d", got, first.Started)
@@ -222,7 +222,7 @@ func TestFirstPromotionCountsWhatItAdopts(t *testing.T) {
 	expired := func(context.Context, odb.HistoryQuery) ([]odb.Revision, error) { return nil, nil }
 	for _, history := range []project.History{prod.db.History, expired} {
 		ok(0, s.Load(t.Context(), history, prod.journal(), v))(t)
-		for calls, want := range map[string]string{"s=5": api.VerificationPassed, "s=5 bill=0/3": api.VerificationFailed} {
+		for calls, want := range map[string]string{"s=5": promotionapi.VerificationPassed, "s=5 bill=0/3": promotionapi.VerificationFailed} {
 			if got := s.Verify(project.Readings{Second: parseCalls(calls)}); got.Result != want {
 				t.Errorf("%s: got %+v, want %s", calls, got, want)
 			}

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
@@ -17,7 +16,7 @@ import (
 // workflow/NAME and integration/NAME to the keys of the services that perform the work.
 type Work map[string][]string
 
-// Runs is what a workflow's runs did in a period, in addition to their [api.CallOutcomes].
+// Runs is what a workflow's runs did in a period, in addition to their [promotionapi.CallOutcomes].
 type Runs struct {
 	Running  int64 // includes Retrying
 	Retrying int64
@@ -82,7 +81,7 @@ func (s *Scope) servicesBeside(key string) (keys []string) {
 
 // WorkBaseline returns the outcomes with which a workflow or integration is compared. count gets the period
 // before its first change that has not passed. start is when it recovered from its last failure, if any.
-func (s *Scope) WorkBaseline(key string, count func(start, end time.Time) (api.CallOutcomes, error)) (api.CallOutcomes, error) {
+func (s *Scope) WorkBaseline(key string, count func(start, end time.Time) (promotionapi.CallOutcomes, error)) (promotionapi.CallOutcomes, error) {
 	sub := s.subjects[key]
 	if sub.baseline != nil {
 		return *sub.baseline, nil
@@ -94,26 +93,26 @@ func (s *Scope) WorkBaseline(key string, count func(start, end time.Time) (api.C
 }
 
 // judgeWork returns the result of a workflow or an integration, and its reason unless it merely lacks a success.
-func judgeWork(item api.VerifiedCalls, runs Runs) (result, reason string) {
+func judgeWork(item promotionapi.VerifiedCalls, runs Runs) (result, reason string) {
 	switch {
 	case item.Kind == promotionapi.KindIntegration && hasRegressed(item.Before, item.After):
-		return api.VerificationFailed, promotionapi.ReasonRecordsRejected
+		return promotionapi.VerificationFailed, promotionapi.ReasonRecordsRejected
 	case hasRegressed(item.Before, item.After):
-		return api.VerificationFailed, promotionapi.ReasonRunsFailed
+		return promotionapi.VerificationFailed, promotionapi.ReasonRunsFailed
 	}
 	worst := item.After
 	worst.Failed += runs.Retrying
 	switch {
 	case hasRegressed(item.Before, worst), item.After.Succeeded == 0 && runs.Running > 0:
-		return api.NotVerified, promotionapi.ReasonRunsUnfinished
+		return promotionapi.NotVerified, promotionapi.ReasonRunsUnfinished
 	case item.After.Succeeded == 0:
-		return api.NotVerified, ""
+		return promotionapi.NotVerified, ""
 	}
-	return api.VerificationPassed, ""
+	return promotionapi.VerificationPassed, ""
 }
 
 // describeWork says why a workflow or an integration prevents a pass; empty if the text for calls applies.
-func describeWork(item api.VerifiedCalls, runs Runs) string {
+func describeWork(item promotionapi.VerifiedCalls, runs Runs) string {
 	key, before, after := item.Kind+"/"+item.Name, item.Before, item.After
 	switch item.Reason {
 	case promotionapi.ReasonRecordsRejected:
@@ -151,13 +150,13 @@ func unitOf(kind string) string {
 
 // isFailure reports whether a reason means that an item failed in this verification.
 func isFailure(reason string) bool {
-	return reason == api.ReasonCallsFailed || reason == promotionapi.ReasonRunsFailed || reason == promotionapi.ReasonRecordsRejected
+	return reason == promotionapi.ReasonCallsFailed || reason == promotionapi.ReasonRunsFailed || reason == promotionapi.ReasonRecordsRejected
 }
 
 // unprovenWork describes the workflows and integrations whose outcomes include no success.
-func unprovenWork(items []api.VerifiedCalls) (details []string) {
+func unprovenWork(items []promotionapi.VerifiedCalls) (details []string) {
 	for _, item := range items {
-		if key := item.Kind + "/" + item.Name; IsWork(key) && item.Reason == api.ReasonNoCalls && total(item.After) > 0 {
+		if key := item.Kind + "/" + item.Name; IsWork(key) && item.Reason == promotionapi.ReasonNoCalls && total(item.After) > 0 {
 			details = append(details, key+" has had no successful outcome yet")
 		}
 	}

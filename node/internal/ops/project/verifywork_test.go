@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 // workScope returns the scope of the newest revision. The service s is a workflow and an integration,
@@ -20,8 +20,8 @@ func (c *cluster) workScope() (*project.Scope, project.Verifications) {
 	return ok(s, s.Load(c.t.Context(), c.db.History, c.journal(), v))(c.t), v
 }
 
-func outcomes(n [3]int64) api.CallOutcomes {
-	return api.CallOutcomes{Succeeded: n[0], Failed: n[1], Rejected: n[2]}
+func outcomes(n [3]int64) promotionapi.CallOutcomes {
+	return promotionapi.CallOutcomes{Succeeded: n[0], Failed: n[1], Rejected: n[2]}
 }
 
 func TestVerifyWork(t *testing.T) {
@@ -90,9 +90,9 @@ func TestFailedRunsAreRemembered(t *testing.T) {
 	s.Revision.At = s.Revision.At.Add(time.Hour)
 	ok(0, s.Load(t.Context(), prod.db.History, prod.journal(), v))(t)
 	var from time.Time
-	ok(s.WorkBaseline("workflow/w", func(start, _ time.Time) (api.CallOutcomes, error) {
+	ok(s.WorkBaseline("workflow/w", func(start, _ time.Time) (promotionapi.CallOutcomes, error) {
 		from = start
-		return api.CallOutcomes{}, nil
+		return promotionapi.CallOutcomes{}, nil
 	}))(t)
 	if from.IsZero() {
 		t.Error("the baseline includes the runs of the version that failed")

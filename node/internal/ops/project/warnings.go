@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
@@ -23,7 +23,7 @@ func ReplacementWarnings(result merge.Result, planned []odb.PlannedChange) (warn
 	for _, item := range result.Items {
 		g := group{item.Kind + "/" + item.Name, harmOf(item, plan)}
 		switch {
-		case item.Cause == api.CauseOlder:
+		case item.Cause == promotionapi.CauseOlder:
 			g.key = "the project"
 		case item.Op == odb.Rename:
 			proposed[item.Kind+"/"+strings.Trim(string(item.Target), `"`)], item.Field = true, ""
@@ -54,34 +54,34 @@ func ReplacementWarnings(result merge.Result, planned []odb.PlannedChange) (warn
 }
 
 // harmOf completes a sentence about an item's definition; empty if the plan does it no harm.
-func harmOf(item api.MergeItem, plan map[string]odb.PlannedChange) string {
+func harmOf(item promotionapi.MergeItem, plan map[string]odb.PlannedChange) string {
 	change, changed := plan[item.Kind+"/"+item.Name]
 	switch {
 	case item.Related == merge.RestoreKey:
 		return "is from a source that was restored from a backup; applying it may undo earlier promotions"
-	case item.Cause == api.CauseOlder:
+	case item.Cause == promotionapi.CauseOlder:
 		return fmt.Sprintf("is from revision %s of its source, but this cluster has received revision %s; applying it is a downgrade", item.Source, item.Target)
 	case item.Op == odb.Rename:
 		return fmt.Sprintf("is called %s on this cluster; without --merge, it is a second definition, which can process the same messages and lacks the backlog, position and pause", item.Target)
 	case item.Op == odb.Delete && !changed && item.Kind != merge.KindPackage:
 		return "was deleted in the source and remains on this cluster; --merge --prune deletes it"
-	case item.Op == odb.Delete, item.Action == api.MergeCopy:
+	case item.Op == odb.Delete, item.Action == promotionapi.MergeCopy:
 		return ""
 	case item.Kind != merge.KindPackage && (!changed || !changesField(change, item.Field)):
 		return ""
-	case item.Cause == api.CauseDuplicate:
+	case item.Cause == promotionapi.CauseDuplicate:
 		return "does the same work as " + item.Related + "; if it was renamed, rename it on this cluster first, or messages are processed twice"
 	case item.Related != "":
 		return "is replaced, although " + item.Related + " uses it; --merge retains it"
 	}
 	switch item.Cause {
-	case api.CauseSetting:
+	case promotionapi.CauseSetting:
 		return "is a setting of this cluster, which the project replaces; --merge retains it"
-	case api.CauseSite:
+	case promotionapi.CauseSite:
 		return "gets the project's values instead of this cluster's own; --merge retains them"
-	case api.CauseNoOrigin, api.CauseDependency:
+	case promotionapi.CauseNoOrigin, promotionapi.CauseDependency:
 		return "differs, and no earlier promotion of it is recorded, so a local change may be overwritten" + Author(item.Changed) + "; --merge does not overwrite it unasked"
-	case api.CauseTarget, api.CauseBoth:
+	case promotionapi.CauseTarget, promotionapi.CauseBoth:
 		verb := "changed"
 		if item.Op == odb.Create {
 			verb = "deleted"
@@ -106,7 +106,7 @@ func hasField(kind, pointer, field string) bool {
 }
 
 // Author formats an attribution, which may be nil, as a parenthesis with a leading space.
-func Author(by *api.Attribution) string {
+func Author(by *promotionapi.Attribution) string {
 	if by == nil {
 		return ""
 	}

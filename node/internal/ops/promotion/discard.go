@@ -19,15 +19,15 @@ import (
 const maxPromotedVersions = 10
 
 // Discard returns one definition or package to its promoted state, in a new revision.
-func (m *Manager) Discard(c *endpoint.Call, in promotionapi.DiscardRequest) (api.Merge, error) {
+func (m *Manager) Discard(c *endpoint.Call, in promotionapi.DiscardRequest) (promotionapi.Merge, error) {
 	reason, err := c.Reason(in.Reason)
 	if err != nil {
-		return api.Merge{}, err
+		return promotionapi.Merge{}, err
 	}
 	if in.TargetID == "" {
-		return api.Merge{}, odb.Faults{{Pointer: "/target_id", Message: "is required"}}.Err("discard local changes", "")
+		return promotionapi.Merge{}, odb.Faults{{Pointer: "/target_id", Message: "is required"}}.Err("discard local changes", "")
 	}
-	request := api.RevertRequest{DryRun: in.DryRun, Digest: in.Digest, Reason: cmp.Or(reason, "discard local changes")}
+	request := promotionapi.RevertRequest{DryRun: in.DryRun, Digest: in.Digest, Reason: cmp.Or(reason, "discard local changes")}
 	return m.undo(c, request, func(now *odb.Snapshot, journal project.Journal) (merge.Result, *odb.Snapshot, error) {
 		origins := journal.At(now.Revision())
 		changes := driftOf(now, origins, in.TargetID)
@@ -42,13 +42,13 @@ func (m *Manager) Discard(c *endpoint.Call, in promotionapi.DiscardRequest) (api
 	})
 }
 
-func driftOf(snap *odb.Snapshot, origins merge.Origins, id string) []api.DriftItem {
-	return slices.DeleteFunc(localChanges(snap, origins).Items, func(item api.DriftItem) bool { return item.TargetID != id })
+func driftOf(snap *odb.Snapshot, origins merge.Origins, id string) []promotionapi.DriftItem {
+	return slices.DeleteFunc(localChanges(snap, origins).Items, func(item promotionapi.DriftItem) bool { return item.TargetID != id })
 }
 
 // promotedState returns a revision in which an item had no drift. Origins abbreviate long values, so they do not suffice.
-func (m *Manager) promotedState(c *endpoint.Call, journal project.Journal, origins merge.Origins, item api.DriftItem) (*odb.Snapshot, error) {
-	differs := func(other api.DriftItem) bool { // it has another ID if it was deleted and created again
+func (m *Manager) promotedState(c *endpoint.Call, journal project.Journal, origins merge.Origins, item promotionapi.DriftItem) (*odb.Snapshot, error) {
+	differs := func(other promotionapi.DriftItem) bool { // it has another ID if it was deleted and created again
 		return other.TargetID == item.TargetID || other.Kind == item.Kind && other.Name == item.Name
 	}
 	revisions := journal.RevisionsOf(item)
@@ -68,26 +68,26 @@ func (m *Manager) promotedState(c *endpoint.Call, journal project.Journal, origi
 }
 
 // restore plans a revert of everything since the promoted state, and skips all but the given changes.
-func restore(promoted, now *odb.Snapshot, changes []api.DriftItem, answers api.MergeAnswers) merge.Result {
-	revert := func(answers api.MergeAnswers) merge.Result {
+func restore(promoted, now *odb.Snapshot, changes []promotionapi.DriftItem, answers promotionapi.MergeAnswers) merge.Result {
+	revert := func(answers promotionapi.MergeAnswers) merge.Result {
 		current := merge.Version{Snapshot: now}
 		return merge.Revert(merge.Version{Snapshot: promoted}, current, current, answers, topics.Matches)
 	}
 	skipped := map[string]bool{}
-	for _, item := range revert(api.MergeAnswers{}).Items {
+	for _, item := range revert(promotionapi.MergeAnswers{}).Items {
 		if !undoes(item, changes) {
 			skipped[item.ID] = true
 			answers.Skip = append(answers.Skip, item.ID)
 		}
 	}
 	result := revert(answers)
-	result.Items = slices.DeleteFunc(result.Items, func(item api.MergeItem) bool { return skipped[item.ID] })
+	result.Items = slices.DeleteFunc(result.Items, func(item promotionapi.MergeItem) bool { return skipped[item.ID] })
 	result.Origins = nil
 	return result
 }
 
 // undoes reports whether an item of a plan belongs to the local changes of one definition or package.
-func undoes(item api.MergeItem, changes []api.DriftItem) bool {
+func undoes(item promotionapi.MergeItem, changes []promotionapi.DriftItem) bool {
 	first := changes[0]
 	if first.Kind == merge.KindPackage && item.Kind == "service" { // the settings of a service that the code restores
 		return item.Op == odb.Create && item.Field != ""
@@ -95,7 +95,7 @@ func undoes(item api.MergeItem, changes []api.DriftItem) bool {
 	if item.TargetID != first.TargetID && (item.TargetID != "" || item.Kind != first.Kind || item.Name != first.Name) {
 		return false
 	}
-	return item.Op == odb.Create || slices.ContainsFunc(changes, func(change api.DriftItem) bool {
+	return item.Op == odb.Create || slices.ContainsFunc(changes, func(change promotionapi.DriftItem) bool {
 		return item.Field == change.Field || item.Field == merge.UnitName(item.Kind, "/"+strings.ReplaceAll(change.Field, ".", "/"))
 	})
 }

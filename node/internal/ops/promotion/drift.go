@@ -3,7 +3,6 @@ package promotion
 import (
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
@@ -28,8 +27,8 @@ func (m *Manager) Drift(c *endpoint.Call) (promotionapi.DriftReport, error) {
 
 // localChanges omits what was retained when a source's only promotion was reverted. Its origin
 // remains only so that the next promotion recognizes it.
-func localChanges(snap *odb.Snapshot, origins merge.Origins) api.Drift {
+func localChanges(snap *odb.Snapshot, origins merge.Origins) promotionapi.Drift {
 	out := merge.Drift(snap, origins)
-	out.Items = slices.DeleteFunc(out.Items, func(item api.DriftItem) bool { return origins.Latest(item.Source).ID == "" })
+	out.Items = slices.DeleteFunc(out.Items, func(item promotionapi.DriftItem) bool { return origins.Latest(item.Source).ID == "" })
 	return out
 }

@@ -19,6 +19,9 @@ import (
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,7 +29,7 @@ import (
 type mergeRun struct {
 	m       *Manager
 	c       *endpoint.Call
-	in      api.MergeRequest
+	in      promotionapi.MergeRequest
 	request string // identifies a request that has a digest
 	input   merge.Input
 	code    deployplan.Code
@@ -35,11 +38,11 @@ type mergeRun struct {
 
 	planned   []odb.PlannedChange
 	promotion changeset.Promotion
-	out       api.Merge
+	out       promotionapi.Merge
 }
 
 // newMergeRun validates a request and plans it.
-func (m *Manager) newMergeRun(c *endpoint.Call, in api.MergeRequest) (*mergeRun, error) {
+func (m *Manager) newMergeRun(c *endpoint.Call, in promotionapi.MergeRequest) (*mergeRun, error) {
 	if in.Prune && in.Source.ID == "" {
 		return nil, odb.Errorf(odb.Invalid, "merge", "", `pruning requires a source ID; export the project, or write {"id": "NAME"} to its file .signalbox-source`)
 	}
@@ -119,7 +122,7 @@ func (r *mergeRun) plan(snap *odb.Snapshot) (*odb.Snapshot, error) {
 	}
 	if err == nil && len(out.Errors) == 0 {
 		for _, fault := range r.copied.MissingUserConfig(snap, resolved.Planned) {
-			out.Errors = append(out.Errors, api.MergeNotice{Code: api.CodeInvalid, Message: fault.Message})
+			out.Errors = append(out.Errors, promotionapi.MergeNotice{Code: api.CodeInvalid, Message: fault.Message})
 		}
 	}
 	if r.promotion.Snap != nil { // describeCode has completed the first plan
@@ -152,8 +155,8 @@ func (r *mergeRun) describeCode(after *odb.Snapshot) error {
 		if err != nil {
 			return err
 		}
-		r.out.Packages = append(r.out.Packages, api.PlannedPackage{
-			Package: p.Name, Hash: p.Hash, Current: p.Current, Changed: item.Action == api.MergeCopy, Services: append([]string{}, p.Services...),
+		r.out.Packages = append(r.out.Packages, projectapi.PlannedPackage{
+			Package: p.Name, Hash: p.Hash, Current: p.Current, Changed: item.Action == promotionapi.MergeCopy, Services: append([]string{}, p.Services...),
 			Files:       differ.Files(active, p.Source.Files),
 			Integration: compare.Packages(active, p.Source.Files),
 			Warnings:    deployplan.MessagesOf(p.Name, slices.Concat(p.Warnings, r.m.Changes.Code.Warnings(after, r.checked[p.Name].Services, waiting))),
@@ -165,16 +168,16 @@ func (r *mergeRun) describeCode(after *odb.Snapshot) error {
 }
 
 // PlanMerge returns what [Manager.Merge] would do, and changes nothing.
-func (m *Manager) PlanMerge(c *endpoint.Call, in api.MergeRequest) (api.Merge, error) {
+func (m *Manager) PlanMerge(c *endpoint.Call, in promotionapi.MergeRequest) (promotionapi.Merge, error) {
 	r, err := m.newMergeRun(c, in)
 	if err != nil {
-		return api.Merge{}, err
+		return promotionapi.Merge{}, err
 	}
 	return r.out, nil
 }
 
 // Propose plans a merge for a rehearsal. It rejects a plan that [Manager.Merge] would reject.
-func (m *Manager) Propose(c *endpoint.Call, in api.MergeRequest) (rehearsal.Proposal, error) {
+func (m *Manager) Propose(c *endpoint.Call, in promotionapi.MergeRequest) (rehearsal.Proposal, error) {
 	r, err := m.newMergeRun(c, in)
 	if err != nil {
 		return rehearsal.Proposal{}, err
@@ -194,8 +197,8 @@ func (r *mergeRun) replay() (repeated bool, err error) {
 		return false, nil
 	}
 	rev, err := r.m.loggedRevision(r.c, latest.Applied.Revision)
-	r.out = api.Merge{
-		Revision: rev.Revision, Applied: true, Digest: r.in.Digest, Items: []api.MergeItem{},
+	r.out = promotionapi.Merge{
+		Revision: rev.Revision, Applied: true, Digest: r.in.Digest, Items: []promotionapi.MergeItem{},
 		Running: r.m.Changes.Runs(rev.Revision), Problems: r.m.Changes.ProblemsOf(changeset.ChangedBy(rev)...),
 	}
 	for _, e := range rev.Changes {
@@ -205,17 +208,17 @@ func (r *mergeRun) replay() (repeated bool, err error) {
 }
 
 // Merge commits a merge after every node has compiled its code.
-func (m *Manager) Merge(c *endpoint.Call, in api.MergeRequest) (api.Merge, error) {
+func (m *Manager) Merge(c *endpoint.Call, in promotionapi.MergeRequest) (promotionapi.Merge, error) {
 	r, err := m.newMergeRun(c, in)
 	if err != nil {
-		return api.Merge{}, err
+		return promotionapi.Merge{}, err
 	}
 	if repeated, err := r.replay(); repeated {
 		return r.out, err
 	}
 	reason, err := c.Reason(r.in.Reason)
 	if err := cmp.Or(err, rejectPlan(r.out, r.in.Digest)); err != nil {
-		return api.Merge{}, err
+		return promotionapi.Merge{}, err
 	}
 	digest := r.out.Digest
 	commit := func() error {
@@ -240,8 +243,8 @@ func (m *Manager) Merge(c *endpoint.Call, in api.MergeRequest) (api.Merge, error
 		Sources: r.copied.ChangedSources(), Actor: c.Actor(), Force: r.in.Force, Accept: func([]odb.Package) error { return nil }, Commit: commit,
 	})
 	if err != nil {
-		return api.Merge{}, deployplan.Problem(c, err)
+		return promotionapi.Merge{}, deployplan.Problem(c, err)
 	}
-	m.Changes.Events.Publish(api.Event{Type: events.Deploy, Revision: r.out.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(r.copied.ChangedNames())})
+	m.Changes.Events.Publish(statusapi.Event{Type: events.Deploy, Revision: r.out.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(r.copied.ChangedNames())})
 	return r.out, nil
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"strconv"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
@@ -13,25 +12,27 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
 // Revert undoes one revision in a new one.
-func (m *Manager) Revert(c *endpoint.Call, in api.RevertRequest) (api.Merge, error) {
+func (m *Manager) Revert(c *endpoint.Call, in promotionapi.RevertRequest) (promotionapi.Merge, error) {
 	reason, err := c.Reason(in.Reason)
 	if err != nil {
-		return api.Merge{}, err
+		return promotionapi.Merge{}, err
 	}
 	if in.Revision < 1 {
-		return api.Merge{}, odb.Faults{{Pointer: "/revision", Message: "must be 1 or greater"}}.Err("revert", "")
+		return promotionapi.Merge{}, odb.Faults{{Pointer: "/revision", Message: "must be 1 or greater"}}.Err("revert", "")
 	}
 	after, err := m.Changes.Restorable(c, in.Revision, false)
 	if err != nil {
-		return api.Merge{}, err
+		return promotionapi.Merge{}, err
 	}
 	before, err := m.Changes.Restorable(c, in.Revision-1, !in.DryRun)
 	if err != nil {
-		return api.Merge{}, err
+		return promotionapi.Merge{}, err
 	}
 	in.Reason = cmp.Or(reason, "revert revision "+strconv.FormatInt(in.Revision, 10))
 	return m.undo(c, in, func(now *odb.Snapshot, journal project.Journal) (merge.Result, *odb.Snapshot, error) {
@@ -50,7 +51,7 @@ func (m *Manager) Revert(c *endpoint.Call, in api.RevertRequest) (api.Merge, err
 type undoPlanner func(now *odb.Snapshot, journal project.Journal) (merge.Result, *odb.Snapshot, error)
 
 // undo reviews a plan and commits it, unless the request is a dry run.
-func (m *Manager) undo(c *endpoint.Call, in api.RevertRequest, plan undoPlanner) (out api.Merge, err error) {
+func (m *Manager) undo(c *endpoint.Call, in promotionapi.RevertRequest, plan undoPlanner) (out promotionapi.Merge, err error) {
 	err = m.Changes.OnNewest(c, func(now *odb.Snapshot, _ bool) error {
 		journal, err := project.ReadJournal(c.Context(), m.Changes.Origins)
 		if err != nil {
@@ -81,7 +82,7 @@ func (m *Manager) undo(c *endpoint.Call, in api.RevertRequest, plan undoPlanner)
 }
 
 // revertedCode returns the source diffs of the packages that have an item.
-func (m *Manager) revertedCode(c *endpoint.Call, now, before *odb.Snapshot, items []api.MergeItem) (packages []api.PlannedPackage, err error) {
+func (m *Manager) revertedCode(c *endpoint.Call, now, before *odb.Snapshot, items []promotionapi.MergeItem) (packages []projectapi.PlannedPackage, err error) {
 	byName := func(snap *odb.Snapshot) map[string]odb.Package {
 		used := map[string]odb.Package{}
 		for _, p := range odb.UsedPackages(snap) {
@@ -95,8 +96,8 @@ func (m *Manager) revertedCode(c *endpoint.Call, now, before *odb.Snapshot, item
 		if item.Kind != merge.KindPackage || item.Op == odb.Delete {
 			continue
 		}
-		p := api.PlannedPackage{
-			Package: item.Name, Hash: earlier[item.Name].Hash, Current: active[item.Name].Hash, Changed: item.Action == api.MergeCopy, Services: earlier[item.Name].Services,
+		p := projectapi.PlannedPackage{
+			Package: item.Name, Hash: earlier[item.Name].Hash, Current: active[item.Name].Hash, Changed: item.Action == promotionapi.MergeCopy, Services: earlier[item.Name].Services,
 		}
 		from, fromErr := m.Changes.Code.ActiveFiles(c, p.Current)
 		to, toErr := m.Changes.Code.ActiveFiles(c, p.Hash)

@@ -14,11 +14,12 @@ import (
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/ops/specwarnings"
+	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )
 
 // review turns the result of a merge or revert into a plan, with every check that needs no write.
-func (m *Manager) review(c *endpoint.Call, snap *odb.Snapshot, journal project.Journal, result merge.Result, reverts bool) (out api.Merge, resolved promote.Resolved, err error) {
+func (m *Manager) review(c *endpoint.Call, snap *odb.Snapshot, journal project.Journal, result merge.Result, reverts bool) (out promotionapi.Merge, resolved promote.Resolved, err error) {
 	// This precedes the comparison of secrets, which would confirm a guess.
 	if err := m.Changes.MayChangeProtected(c, result.Changes); err != nil {
 		return out, resolved, err
@@ -43,8 +44,8 @@ func (m *Manager) review(c *endpoint.Call, snap *odb.Snapshot, journal project.J
 	result.Errors = append(result.Errors, m.Changes.Backlog.Stranded(c.Context(), snap, changes)...)
 	result.Risks = append(result.Risks, m.Changes.Backlog.Risks(c.Context(), snap, result.Items, resolved.Planned)...)
 	project.History(c.Env.Store.History).AttributeItems(c.Context(), journal, result.Items)
-	out = api.Merge{
-		Revision: snap.Revision(), Digest: result.Digest(), Items: append([]api.MergeItem{}, result.Items...), Conflicts: result.Conflicts(),
+	out = promotionapi.Merge{
+		Revision: snap.Revision(), Digest: result.Digest(), Items: append([]promotionapi.MergeItem{}, result.Items...), Conflicts: result.Conflicts(),
 		Errors: result.Errors, Risks: result.Risks, Warnings: result.Warnings, Changes: changeset.ChangesOf(resolved.Planned), MissingVariables: resolved.MissingVariables,
 	}
 	isError := func(warning string) bool { return slices.Contains(changeset.NoticeTexts(result.Errors), warning) } // such as a new key mismatch
@@ -77,7 +78,7 @@ func (m *Manager) staleCodeWarnings(before, after *odb.Snapshot, change odb.Chan
 }
 
 // rejectPlan returns why a plan cannot be applied, with the plan as its details. An empty digest accepts any.
-func rejectPlan(plan api.Merge, digest string) error {
+func rejectPlan(plan promotionapi.Merge, digest string) error {
 	var p *api.Problem
 	switch {
 	case digest != "" && digest != plan.Digest:
@@ -100,7 +101,7 @@ func rejectPlan(plan api.Merge, digest string) error {
 }
 
 // commitPlan commits a promotion and adds the outcome to its plan.
-func (m *Manager) commitPlan(c *endpoint.Call, reason string, p changeset.Promotion, plan *api.Merge) error {
+func (m *Manager) commitPlan(c *endpoint.Call, reason string, p changeset.Promotion, plan *promotionapi.Merge) error {
 	applied, err := m.Changes.Promote(c, reason, p)
 	if err == nil {
 		renames := map[string][]odb.FieldDiff{} // unlike the history, the plan omits re-encrypted secrets

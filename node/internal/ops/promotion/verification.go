@@ -12,10 +12,11 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/timeseriesapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -30,15 +31,15 @@ const workCheckpoint = "work."
 // the difference of two readings separates the calls of two versions. The client holds it, which
 // lets any node continue.
 type checkpoint struct {
-	Revision int64                       `json:"revision"`
-	Newest   int64                       `json:"newest"` // the cluster's revision
-	From     time.Time                   `json:"from"`
-	Start    time.Time                   `json:"start"` // of the statistics that were available
-	Baseline map[string]api.CallOutcomes `json:"baseline"`
-	Calls    map[string]api.CallOutcomes `json:"calls"`   // of each affected service and channel
-	Started  map[string]time.Time        `json:"started"` // each node's process; zero if it did not respond
-	Behind   []string                    `json:"behind"`  // nodes that ran an earlier revision
-	Work     workMarks                   `json:"work,omitzero"`
+	Revision int64                                `json:"revision"`
+	Newest   int64                                `json:"newest"` // the cluster's revision
+	From     time.Time                            `json:"from"`
+	Start    time.Time                            `json:"start"` // of the statistics that were available
+	Baseline map[string]promotionapi.CallOutcomes `json:"baseline"`
+	Calls    map[string]promotionapi.CallOutcomes `json:"calls"`   // of each affected service and channel
+	Started  map[string]time.Time                 `json:"started"` // each node's process; zero if it did not respond
+	Behind   []string                             `json:"behind"`  // nodes that ran an earlier revision
+	Work     workMarks                            `json:"work,omitzero"`
 }
 
 func (m *Manager) loggedRevision(c *endpoint.Call, number int64) (odb.Revision, error) {
@@ -50,13 +51,13 @@ func (m *Manager) loggedRevision(c *endpoint.Call, number int64) (odb.Revision, 
 }
 
 // Verify counts the calls, runs and records that a revision affects since its checkpoint, and records the result.
-func (m *Manager) Verify(c *endpoint.Call, in api.VerifyRequest) (api.CallVerification, error) {
+func (m *Manager) Verify(c *endpoint.Call, in promotionapi.VerifyRequest) (promotionapi.CallVerification, error) {
 	var first checkpoint
 	starts := in.Checkpoint == ""
 	if !starts {
 		text, err := base64.RawURLEncoding.DecodeString(strings.TrimPrefix(in.Checkpoint, workCheckpoint))
 		if err != nil || json.Unmarshal(text, &first) != nil || in.Revision != 0 && first.Revision != in.Revision {
-			return api.CallVerification{}, odb.Faults{{Pointer: "/checkpoint", Message: "is not a checkpoint of this revision; omit it to start again"}}.Err("verify", "")
+			return promotionapi.CallVerification{}, odb.Faults{{Pointer: "/checkpoint", Message: "is not a checkpoint of this revision; omit it to start again"}}.Err("verify", "")
 		}
 	}
 	scope, unreadable, err := m.verificationScope(c, cmp.Or(in.Revision, first.Revision), first.Newest)
@@ -64,7 +65,7 @@ func (m *Manager) Verify(c *endpoint.Call, in api.VerifyRequest) (api.CallVerifi
 		first, in.Checkpoint, err = m.newCheckpoint(c, scope)
 	}
 	if err != nil {
-		return api.CallVerification{}, err
+		return promotionapi.CallVerification{}, err
 	}
 	r := project.Readings{
 		Baseline: first.Baseline, First: first.Calls, Second: first.Calls,
@@ -73,7 +74,7 @@ func (m *Manager) Verify(c *endpoint.Call, in api.VerifyRequest) (api.CallVerifi
 	if !starts {
 		var start time.Time
 		if r.Second, start, err = m.countCalls(c, slices.Collect(maps.Keys(first.Calls)), first.From, c.Env.Now().Add(time.Minute)); err != nil {
-			return api.CallVerification{}, err
+			return promotionapi.CallVerification{}, err
 		}
 		errRecords := m.countRecords(c.Context(), first, in.Final, &r)
 		errRuns := m.countRuns(c.Context(), first.Work, &r)
@@ -145,7 +146,7 @@ func (m *Manager) updateVerifications(c *endpoint.Call, change func(*project.Ver
 }
 
 // Accept records that a revision and all earlier ones no longer affect verifications.
-func (m *Manager) Accept(c *endpoint.Call, in api.AcceptRequest) error {
+func (m *Manager) Accept(c *endpoint.Call, in promotionapi.AcceptRequest) error {
 	snap, err := c.Env.Newest(c.Context())
 	if err != nil {
 		return err
@@ -181,7 +182,7 @@ func (m *Manager) newCheckpoint(c *endpoint.Call, s *project.Scope) (first check
 		}
 	}
 	keys := s.Keys()
-	first.Baseline, err = s.Baseline(func(from, to time.Time) (map[string]api.CallOutcomes, error) {
+	first.Baseline, err = s.Baseline(func(from, to time.Time) (map[string]promotionapi.CallOutcomes, error) {
 		calls, _, err := m.countCalls(c, keys, from, to)
 		return calls, err
 	})
@@ -211,13 +212,13 @@ func (m *Manager) inactiveChange(c *endpoint.Call, s *project.Scope) string {
 }
 
 // countCalls returns the calls of services and channels on all nodes, and the start of the available statistics.
-func (m *Manager) countCalls(c *endpoint.Call, keys []string, from, to time.Time) (calls map[string]api.CallOutcomes, start time.Time, err error) {
-	calls = make(map[string]api.CallOutcomes, len(keys))
+func (m *Manager) countCalls(c *endpoint.Call, keys []string, from, to time.Time) (calls map[string]promotionapi.CallOutcomes, start time.Time, err error) {
+	calls = make(map[string]promotionapi.CallOutcomes, len(keys))
 	for _, key := range keys {
-		calls[key] = api.CallOutcomes{}
+		calls[key] = promotionapi.CallOutcomes{}
 	}
 	for _, scope := range []string{"service", "channel"} {
-		figures, err := m.Figures(c.Context(), api.FiguresQuery{Scope: scope, From: from, To: to, By: "name"})
+		figures, err := m.Figures(c.Context(), timeseriesapi.FiguresQuery{Scope: scope, From: from, To: to, By: "name"})
 		if err != nil {
 			return nil, start, err
 		}
@@ -226,7 +227,7 @@ func (m *Manager) countCalls(c *endpoint.Call, keys []string, from, to time.Time
 		}
 		for _, f := range figures.Items {
 			if _, affected := calls[scope+"/"+f.Name]; affected {
-				calls[scope+"/"+f.Name] = api.CallOutcomes{Succeeded: f.Count - f.Failed - f.Refused, Failed: f.Failed, Rejected: f.Refused}
+				calls[scope+"/"+f.Name] = promotionapi.CallOutcomes{Succeeded: f.Count - f.Failed - f.Refused, Failed: f.Failed, Rejected: f.Refused}
 			}
 		}
 	}

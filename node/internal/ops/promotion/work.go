@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/internal/runtime/workflow"
@@ -96,7 +95,7 @@ func (m *Manager) markRuns(ctx context.Context, s *project.Scope, first *checkpo
 		return err
 	}
 	for _, name := range names {
-		first.Baseline[workflowPrefix+name], err = s.WorkBaseline(workflowPrefix+name, func(start, end time.Time) (api.CallOutcomes, error) {
+		first.Baseline[workflowPrefix+name], err = s.WorkBaseline(workflowPrefix+name, func(start, end time.Time) (promotionapi.CallOutcomes, error) {
 			t, err := m.Workflows.TallyBefore(ctx, name, start, end, project.BaselinePeriod)
 			return runOutcomes(t), err
 		})
@@ -122,7 +121,7 @@ func (m *Manager) markRecords(ctx context.Context, s *project.Scope, first *chec
 	for name, t := range tallies {
 		key := integrationPrefix + name
 		wasBusy := slices.ContainsFunc(s.Work[key], func(service string) bool { return first.Baseline[service].Succeeded > 0 })
-		first.Baseline[key], err = s.WorkBaseline(key, func(start, end time.Time) (api.CallOutcomes, error) {
+		first.Baseline[key], err = s.WorkBaseline(key, func(start, end time.Time) (promotionapi.CallOutcomes, error) {
 			counts := t.Between(start, end)
 			if counts.Read == 0 && wasBusy && start.IsZero() { // later runs have displaced all earlier ones
 				counts = t.Unlisted()
@@ -181,13 +180,13 @@ func (w workMarks) unmarked(keys []string) string {
 }
 
 // runOutcomes counts waiting runs as successes only if none has ended, because many would hide a few failures.
-func runOutcomes(t workflow.Tally) api.CallOutcomes {
+func runOutcomes(t workflow.Tally) promotionapi.CallOutcomes {
 	if t.Done+t.Failed == 0 {
-		return api.CallOutcomes{Succeeded: t.Waiting, Failed: t.Parked}
+		return promotionapi.CallOutcomes{Succeeded: t.Waiting, Failed: t.Parked}
 	}
-	return api.CallOutcomes{Succeeded: t.Done, Failed: t.Parked, Rejected: t.Failed}
+	return promotionapi.CallOutcomes{Succeeded: t.Done, Failed: t.Parked, Rejected: t.Failed}
 }
 
-func recordOutcomes(c integrationapi.Counts) api.CallOutcomes {
-	return api.CallOutcomes{Succeeded: c.Written + c.Skipped, Rejected: c.Rejected}
+func recordOutcomes(c integrationapi.Counts) promotionapi.CallOutcomes {
+	return promotionapi.CallOutcomes{Succeeded: c.Written + c.Skipped, Rejected: c.Rejected}
 }

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/ledger"
 	"signalbox.internal/node/internal/runtime/workflow"
+	"signalbox.internal/node/wire/promotionapi"
 )
 
 var errUnreadable = errors.New("no quorum")
@@ -28,7 +28,7 @@ func TestUnreadableWorkIsIncomplete(t *testing.T) {
 	t.Parallel()
 	m := &Manager{Workflows: unreadableStores{}, Records: unreadableStores{}}
 	first := checkpoint{Work: workMarks{Runs: map[string]workflow.TallyMark{"w": {}}, Records: map[string]ledger.TallyMark{"i": {}}}}
-	r := project.Readings{Second: map[string]api.CallOutcomes{}}
+	r := project.Readings{Second: map[string]promotionapi.CallOutcomes{}}
 	for _, err := range []error{m.countRuns(t.Context(), first.Work, &r), m.countRecords(t.Context(), first, true, &r)} {
 		if got := unreadableWork(err); !strings.Contains(got, "no quorum") {
 			t.Errorf("got %q, want the store's error", got)
@@ -45,10 +45,10 @@ func TestUnreadableWorkIsIncomplete(t *testing.T) {
 
 func TestWaitingRunsHideNoFailures(t *testing.T) {
 	t.Parallel()
-	if got := runOutcomes(workflow.Tally{Waiting: 100, Failed: 5}); got != (api.CallOutcomes{Rejected: 5}) {
+	if got := runOutcomes(workflow.Tally{Waiting: 100, Failed: 5}); got != (promotionapi.CallOutcomes{Rejected: 5}) {
 		t.Errorf("with failed runs: got %+v", got)
 	}
-	if got := runOutcomes(workflow.Tally{Waiting: 100}); got != (api.CallOutcomes{Succeeded: 100}) {
+	if got := runOutcomes(workflow.Tally{Waiting: 100}); got != (promotionapi.CallOutcomes{Succeeded: 100}) {
 		t.Errorf("with only waiting runs: got %+v", got)
 	}
 }

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/peering/peer"
@@ -22,6 +21,7 @@ import (
 	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/kv"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -180,14 +180,14 @@ func (j backupJob) keyParts(out *backup.Writer, before keyFiles) error {
 
 // setLastBackup remembers a backup of so many bytes in the ODB; 0: that is not known.
 func setLastBackup(ctx context.Context, store odb.Store, sum backup.Summary, bytes int64) error {
-	return smallstate.LastBackup.Save(ctx, store, api.LastBackup{
+	return smallstate.LastBackup.Save(ctx, store, backupapi.LastBackup{
 		At: sum.MadeAt, By: sum.By, Revision: sum.Revision, Bytes: bytes, OmittedDatabases: sum.OmittedDatabases,
 	})
 }
 
 // LastBackup tells of the last backup that the ODB remembers; nil when there was none.
-func LastBackup(ctx context.Context, store odb.Store) (*api.LastBackup, error) {
-	var last api.LastBackup
+func LastBackup(ctx context.Context, store odb.Store) (*backupapi.LastBackup, error) {
+	var last backupapi.LastBackup
 	found, err := smallstate.LastBackup.Load(ctx, store, &last)
 	if smallstate.IsDamaged(err) {
 		return nil, fmt.Errorf("read the record of the last backup: %w", err)
@@ -264,13 +264,13 @@ type Running struct {
 }
 
 // Backup implements backupadmin.Backups.
-func (n Running) Backup(ctx context.Context, passphrase, by string, w io.Writer) (api.Backup, error) {
+func (n Running) Backup(ctx context.Context, passphrase, by string, w io.Writer) (backupapi.Backup, error) {
 	if err := n.CheckSource(); err != nil { // before the response starts
-		return api.Backup{}, err
+		return backupapi.Backup{}, err
 	}
 	sum, err := n.prepare(ctx, passphrase, by).write(ctx, w)
 	if err != nil {
-		return api.Backup{}, err
+		return backupapi.Backup{}, err
 	}
 	return ShownBackup(sum), nil
 }
@@ -290,28 +290,28 @@ func (n Running) prepare(ctx context.Context, passphrase, by string) backupJob {
 }
 
 // ShownBackup is a summary as the API shows it.
-func ShownBackup(sum backup.Summary) api.Backup {
-	out := api.Backup{Cluster: sum.Cluster, MadeAt: sum.MadeAt, Revision: sum.Revision, OmittedDatabases: sum.OmittedDatabases}
+func ShownBackup(sum backup.Summary) backupapi.Backup {
+	out := backupapi.Backup{Cluster: sum.Cluster, MadeAt: sum.MadeAt, Revision: sum.Revision, OmittedDatabases: sum.OmittedDatabases}
 	for _, p := range sum.Parts {
-		out.Parts = append(out.Parts, api.BackupPart{Name: p.Name, Bytes: p.Bytes, SHA256: p.SHA256})
+		out.Parts = append(out.Parts, backupapi.BackupPart{Name: p.Name, Bytes: p.Bytes, SHA256: p.SHA256})
 	}
 	return out
 }
 
 // InspectBackup implements backupadmin.Backups.
-func (Running) InspectBackup(ctx context.Context, passphrase string, r io.Reader) (api.InspectedBackup, error) {
+func (Running) InspectBackup(ctx context.Context, passphrase string, r io.Reader) (backupapi.InspectedBackup, error) {
 	var read backup.Counter
 	sum, lost, err := Verify(ctx, io.TeeReader(r, &read), passphrase)
 	for _, bad := range []error{backup.ErrForeign, backup.ErrPassphrase, backup.ErrDamaged, backup.ErrNewer} {
 		if errors.Is(err, bad) {
-			return api.InspectedBackup{}, odb.Errorf(odb.Invalid, "read", "backup", "%w", err)
+			return backupapi.InspectedBackup{}, odb.Errorf(odb.Invalid, "read", "backup", "%w", err)
 		}
 	}
 	if err != nil {
-		return api.InspectedBackup{}, fmt.Errorf("read backup: %w", err)
+		return backupapi.InspectedBackup{}, fmt.Errorf("read backup: %w", err)
 	}
-	return api.InspectedBackup{
+	return backupapi.InspectedBackup{
 		Backup: ShownBackup(sum), By: sum.By, Node: sum.Node, Version: sum.Version, ODBKind: sum.ODBKind, Schema: sum.Schema, CA: sum.CA, Bytes: read.N,
-		Missing: api.NewMissing(lost),
+		Missing: backupapi.NewMissing(lost),
 	}, nil
 }

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/payload/xlsx"
+	"signalbox.internal/node/wire/deviceapi"
 )
 
 const (
@@ -119,7 +119,7 @@ func (p *parser) findColumns(all []row) (rows []row, ignored []string, _ error) 
 		types = chosen
 	}
 	for _, f := range fields {
-		o := api.RegisterOption{Name: "column." + f.name, Choices: headings}
+		o := deviceapi.RegisterOption{Name: "column." + f.name, Choices: headings}
 		optional := f.name != "name" && f.name != "address"
 		if optional {
 			o.Choices = append([]string{noColumn}, headings...)

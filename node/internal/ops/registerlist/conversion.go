@@ -9,8 +9,8 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/payload/xlsx"
+	"signalbox.internal/node/wire/deviceapi"
 )
 
 var (
@@ -46,7 +46,7 @@ func (p *parser) withDecimalPoint(text string, kind xlsx.Kind) (string, error) {
 }
 
 // conversion sets the scale, offset and deadband of a register.
-func (p *parser) conversion(r row, out *api.Register) error {
+func (p *parser) conversion(r row, out *deviceapi.Register) error {
 	var errScale, errOffset, errDeadband error
 	out.Scale, errScale = p.scale(r)
 	out.Offset, errOffset = p.number(r, "offset")

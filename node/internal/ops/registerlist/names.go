@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/deviceapi"
 )
 
 var reservedName = regexp.MustCompile(`^(reserved|reserviert)$`)
@@ -34,7 +34,7 @@ func (p *parser) repeatedNames(rows []row) map[string]bool {
 }
 
 // makeNamesUnique appends the address to the repeated names, and turns remaining duplicates into errors.
-func makeNamesUnique(rows []api.RegisterRow, repeated map[string]bool) {
+func makeNamesUnique(rows []deviceapi.RegisterRow, repeated map[string]bool) {
 	registers := map[[2]string]string{} // by name and written address; empty if they are in several tables
 	for _, r := range rows {
 		if r.Register == nil {

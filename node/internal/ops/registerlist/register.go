@@ -9,10 +9,10 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/modbus"
 	"signalbox.internal/node/internal/payload/records"
 	"signalbox.internal/node/internal/payload/xlsx"
+	"signalbox.internal/node/wire/deviceapi"
 )
 
 // vocabulary has each value of a field, followed by its unambiguous synonyms.
@@ -85,8 +85,8 @@ func (p *parser) survey(rows []row) {
 	}
 }
 
-func (p *parser) register(r row) (api.Register, error) {
-	out := api.Register{Name: p.cell(r, "name").Text, Unit: p.cell(r, "unit").Text}
+func (p *parser) register(r row) (deviceapi.Register, error) {
+	out := deviceapi.Register{Name: p.cell(r, "name").Text, Unit: p.cell(r, "unit").Text}
 	switch extra := r.cells[min(len(r.cells), len(p.header.cells)):]; {
 	case r.err != nil:
 		return out, errors.New(records.Reason(r.err))

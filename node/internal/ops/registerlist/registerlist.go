@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/deviceapi"
 )
 
 const (
@@ -21,7 +21,7 @@ const (
 
 type parser struct {
 	given   map[string]string
-	options []api.RegisterOption
+	options []deviceapi.RegisterOption
 	header  row
 	columns map[string]int // by field
 
@@ -32,8 +32,8 @@ type parser struct {
 }
 
 // Parse returns an error if the file or an option is invalid. An invalid row is a result.
-func Parse(in api.RegisterImport) (api.RegisterList, error) {
-	out := api.RegisterList{Rows: []api.RegisterRow{}}
+func Parse(in deviceapi.RegisterImport) (deviceapi.RegisterList, error) {
+	out := deviceapi.RegisterList{Rows: []deviceapi.RegisterRow{}}
 	if len(in.File) > maxFile {
 		return out, errors.New("the file is larger than 2 MiB; save only the registers in a new file")
 	}
@@ -56,7 +56,7 @@ func Parse(in api.RegisterImport) (api.RegisterList, error) {
 }
 
 // option records a decision and returns its value, which is empty until the user has chosen.
-func (p *parser) option(o api.RegisterOption) string {
+func (p *parser) option(o deviceapi.RegisterOption) string {
 	if value := p.given[o.Name]; slices.Contains(o.Choices, value) {
 		o.Value = value
 	}
@@ -67,15 +67,15 @@ func (p *parser) option(o api.RegisterOption) string {
 }
 
 func (p *parser) ask(name, example string, choices ...string) string {
-	return p.option(api.RegisterOption{Name: name, Example: example, Choices: choices})
+	return p.option(deviceapi.RegisterOption{Name: name, Example: example, Choices: choices})
 }
 
 func (p *parser) has(name string) bool {
-	return slices.ContainsFunc(p.options, func(o api.RegisterOption) bool { return o.Name == name })
+	return slices.ContainsFunc(p.options, func(o deviceapi.RegisterOption) bool { return o.Name == name })
 }
 
 func (p *parser) decided() bool {
-	return !slices.ContainsFunc(p.options, func(o api.RegisterOption) bool { return o.Value == "" })
+	return !slices.ContainsFunc(p.options, func(o deviceapi.RegisterOption) bool { return o.Value == "" })
 }
 
 // checkOptions rejects misspelled options. One that this file does not need is accepted.
@@ -95,14 +95,14 @@ func (p *parser) checkOptions() error {
 	return nil
 }
 
-func (p *parser) convert(rows []row) []api.RegisterRow {
+func (p *parser) convert(rows []row) []deviceapi.RegisterRow {
 	rows = slices.DeleteFunc(rows, p.isGap)
 	p.fillEmpty(rows)
 	p.survey(rows)
 	repeated := p.repeatedNames(rows)
-	out := []api.RegisterRow{}
+	out := []deviceapi.RegisterRow{}
 	for _, r := range rows {
-		result := api.RegisterRow{Row: r.line, Address: p.cell(r, "address").Text}
+		result := deviceapi.RegisterRow{Row: r.line, Address: p.cell(r, "address").Text}
 		if register, err := p.register(r); err != nil {
 			result.Error = err.Error()
 		} else {

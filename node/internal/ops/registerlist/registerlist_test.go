@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/payload/xlsx/xlsxtest"
+	"signalbox.internal/node/wire/deviceapi"
 )
 
 const plain = "numbering=zero table=input type=int16 "
@@ -78,8 +78,8 @@ var lists = map[string][3]string{
 	"too large":                 {strings.Repeat(" ", maxFile+1), plain, "the file is larger"},
 }
 
-func parse(file, options string) (api.RegisterList, error) {
-	in := api.RegisterImport{File: []byte(file), Options: map[string]string{}}
+func parse(file, options string) (deviceapi.RegisterList, error) {
+	in := deviceapi.RegisterImport{File: []byte(file), Options: map[string]string{}}
 	for option := range strings.FieldsSeq(options) {
 		name, value, _ := strings.Cut(option, "=")
 		in.Options[name] = value
@@ -87,7 +87,7 @@ func parse(file, options string) (api.RegisterList, error) {
 	return Parse(in)
 }
 
-func describe(list api.RegisterList, err error) (lines []string) {
+func describe(list deviceapi.RegisterList, err error) (lines []string) {
 	if err != nil {
 		return []string{err.Error()}
 	}

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/deviceapi"
 )
 
 var (
@@ -120,7 +120,7 @@ func (p *parser) stringLength(r row, count string) (string, error) {
 	case length != "":
 		return "", fmt.Errorf("the string's type has the length %s, but the row says %.40q; correct one of them, or do not use that column", count, length)
 	}
-	o := api.RegisterOption{Name: "strings", Example: p.maybeCharacters, Choices: []string{"registers", "characters"}}
+	o := deviceapi.RegisterOption{Name: "strings", Example: p.maybeCharacters, Choices: []string{"registers", "characters"}}
 	if o.Example == "" {
 		o.Example, o.Value = p.cell(r, "type").Text, "registers"
 	}

@@ -10,7 +10,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/deadletter"
@@ -21,6 +20,7 @@ import (
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/reconcile"
 	"signalbox.internal/node/internal/telemetry/audit"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/hostfs"
@@ -103,7 +103,7 @@ func (m *Manager) readReports() {
 			report = fmt.Appendf(nil, "%s is not fully merged; retrying after: %v", path, failure)
 		}
 		if len(report) > 0 {
-			all = append(all, odb.Problem{Code: api.ConditionODB, Reason: string(report)})
+			all = append(all, odb.Problem{Code: healthapi.ConditionODB, Reason: string(report)})
 		}
 	}
 	m.problems.Store(&all)

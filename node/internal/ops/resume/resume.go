@@ -9,10 +9,12 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/reconcile"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/pauseapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -25,15 +27,15 @@ type Manager struct {
 	Floating    bool // this node has a floating address configured
 	Now         func() time.Time
 
-	Subscriptions func(context.Context) ([]api.Subscription, error)
+	Subscriptions func(context.Context) ([]topicapi.Subscription, error)
 	JobStates     func(context.Context) ([]odb.JobState, error)
 	PauseJob      func(context.Context, odb.JobState) error
-	Backups       func(context.Context) ([]api.BackupSchedule, error)
+	Backups       func(context.Context) ([]backupapi.BackupSchedule, error)
 }
 
 // Resume resumes all selected items or none, and returns when this node has applied that. Other
 // nodes follow within a second. It has no effect on what is already running.
-func (m Manager) Resume(ctx context.Context, in api.ResumeCluster) error {
+func (m Manager) Resume(ctx context.Context, in pauseapi.ResumeCluster) error {
 	if in.All == (len(in.Items) > 0) {
 		return odb.Errorf(odb.Invalid, "resume", "", "exactly one of items and all is required")
 	}

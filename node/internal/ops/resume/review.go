@@ -5,8 +5,10 @@ import (
 	"context"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/storage/pause"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/pauseapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
@@ -53,23 +55,23 @@ func (m Manager) items(snap *odb.Snapshot) []odb.Definition {
 }
 
 // Summary returns the pause without its items, or nil. It does not need the ODB.
-func (m Manager) Summary() *api.ClusterPause { return m.summary(m.Reconciler.Snapshot()) }
+func (m Manager) Summary() *pauseapi.ClusterPause { return m.summary(m.Reconciler.Snapshot()) }
 
-func (m Manager) summary(snap *odb.Snapshot) *api.ClusterPause {
+func (m Manager) summary(snap *odb.Snapshot) *pauseapi.ClusterPause {
 	p := snap.Pause()
 	if !p.Active() {
 		return nil
 	}
 	waiting := slices.DeleteFunc(m.items(snap), func(d odb.Definition) bool { return !p.Holds(d.ID) })
-	return &api.ClusterPause{Paused: true, Reason: p.Reason, Cause: pause.CauseOf(p.Reason), Since: p.Since, Waiting: len(waiting)}
+	return &pauseapi.ClusterPause{Paused: true, Reason: p.Reason, Cause: pause.CauseOf(p.Reason), Since: p.Since, Waiting: len(waiting)}
 }
 
 // Review returns the pause with its items and their backlogs.
-func (m Manager) Review(ctx context.Context) api.ClusterPause {
+func (m Manager) Review(ctx context.Context) pauseapi.ClusterPause {
 	snap := m.Reconciler.Snapshot()
 	out := m.summary(snap)
 	if out == nil {
-		return api.ClusterPause{}
+		return pauseapi.ClusterPause{}
 	}
 	backlogs, backlogsErr := m.Subscriptions(ctx)
 	states, jobsErr := m.JobStates(ctx)
@@ -79,17 +81,17 @@ func (m Manager) Review(ctx context.Context) api.ClusterPause {
 	}
 	jobs := outlook.StatesOf(states)
 	for _, d := range m.items(snap) {
-		item := api.PausedItem{Kind: d.Kind, Name: d.Name, Paused: snap.Pause().Holds(d.ID), Needs: m.needs(snap, d)}
+		item := pauseapi.PausedItem{Kind: d.Kind, Name: d.Name, Paused: snap.Pause().Holds(d.ID), Needs: m.needs(snap, d)}
 		switch d.Kind {
 		case "channel":
 			item.OwnPause = snap.ChannelControls()[d.ID].Restored.Waits()
-			if i := slices.IndexFunc(backlogs, func(s api.Subscription) bool { return s.ID == d.ID }); i >= 0 {
+			if i := slices.IndexFunc(backlogs, func(s topicapi.Subscription) bool { return s.ID == d.ID }); i >= 0 {
 				item.Backlog = &backlogs[i]
 			}
 		case "job":
 			_, item.OwnPause = jobs.Pause(d.ID, m.Now())
 		case "backup":
-			item.OwnPause = slices.ContainsFunc(backups, func(s api.BackupSchedule) bool { return s.Name == d.Name && s.Paused })
+			item.OwnPause = slices.ContainsFunc(backups, func(s backupapi.BackupSchedule) bool { return s.Name == d.Name && s.Paused })
 		}
 		out.Items = append(out.Items, item)
 	}

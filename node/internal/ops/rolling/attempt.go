@@ -9,8 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/binstore"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 // maxHandover is the longest timeout that a handover accepts.
@@ -109,7 +110,7 @@ func (m *Member) superviseAttempt(ctx context.Context, u upgradeState, odbUp boo
 	m.switching = false
 	a := m.state.Attempt
 	timeout := time.Duration(a.TimeoutSeconds) * time.Second
-	stopped := u.ID != a.Upgrade || u.Over() || u.instruction(m.cfg.ID) == api.MemberReverting
+	stopped := u.ID != a.Upgrade || u.Over() || u.instruction(m.cfg.ID) == upgradeapi.MemberReverting
 	var err error
 	switch {
 	case a.Phase == binstore.Tested && odbUp && stopped && u.lastCommit() != a.Upgrade:
@@ -136,7 +137,7 @@ func (m *Member) commit(ctx context.Context) error {
 		return err
 	}
 	m.cfg.Log.InfoContext(ctx, "new binary is permanent", "version", m.cfg.Version)
-	m.cfg.Binaries.Prune(func(api.UpgradeBinary) bool { return true })
+	m.cfg.Binaries.Prune(func(base.UpgradeBinary) bool { return true })
 	return m.cfg.Announce(ctx)
 }
 

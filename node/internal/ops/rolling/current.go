@@ -4,7 +4,8 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/restartapi"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 )
 
@@ -28,9 +29,9 @@ const reportFailureFor = 24 * time.Hour
 
 // RecentFailure returns the last upgrade if it has failed in the last 24 hours, or was rolled back without
 // a user's request; otherwise nil. Its errors omit the binary's output, so every role may read them.
-func RecentFailure(ctx context.Context, marks odb.Marks) (*api.ClusterUpgrade, error) {
+func RecentFailure(ctx context.Context, marks odb.Marks) (*upgradeapi.ClusterUpgrade, error) {
 	u, _, err := loadUpgrade(ctx, marks)
-	failed := u.State == api.ClusterUpgradeFailed || u.State == api.ClusterUpgradeRolledBack && u.AbortedBy == ""
+	failed := u.State == upgradeapi.ClusterUpgradeFailed || u.State == upgradeapi.ClusterUpgradeRolledBack && u.AbortedBy == ""
 	if err != nil || !failed || u.Ended == nil || time.Since(*u.Ended).Abs() >= reportFailureFor {
 		return nil, err
 	}
@@ -42,7 +43,7 @@ func RecentFailure(ctx context.Context, marks odb.Marks) (*api.ClusterUpgrade, e
 func Drained(ctx context.Context, marks odb.Marks, lag time.Duration) (names []string, err error) {
 	r, _, err := load(ctx, marks)
 	for _, s := range r.Nodes {
-		recent := s.Ended == nil || s.State != api.StepFailed && time.Since(*s.Ended).Abs() < lag
+		recent := s.Ended == nil || s.State != restartapi.StepFailed && time.Since(*s.Ended).Abs() < lag
 		if s.Begun != nil && isOnline(s.Rotation) && recent {
 			names = append(names, s.Name)
 		}

@@ -6,7 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/restartapi"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 )
 
@@ -30,13 +31,13 @@ func (m *markMap) SetMark(_ context.Context, name, value string) error {
 func TestDrainedByTheRestart(t *testing.T) {
 	t.Parallel()
 	now, earlier, online, marks := time.Now(), time.Now().Add(-2*time.Hour), string(odb.Online), &markMap{values: map[string]string{}}
-	if err := save(t.Context(), marks, api.RollingRestart{Nodes: []api.RestartStep{
-		{Name: "done earlier", Rotation: online, State: api.StepDone, Begun: &earlier, Ended: &earlier},
-		{Name: "just done", Rotation: online, State: api.StepDone, Begun: &now, Ended: &now},
-		{Name: "failed", Rotation: online, State: api.StepFailed, Begun: &now, Ended: &now},
-		{Name: "drained manually", Rotation: string(odb.Draining), State: api.StepDraining, Begun: &now},
-		{Name: "draining", Rotation: online, State: api.StepDraining, Begun: &now},
-		{Name: "waiting", Rotation: online, State: api.StepWaiting},
+	if err := save(t.Context(), marks, restartapi.RollingRestart{Nodes: []restartapi.RestartStep{
+		{Name: "done earlier", Rotation: online, State: restartapi.StepDone, Begun: &earlier, Ended: &earlier},
+		{Name: "just done", Rotation: online, State: restartapi.StepDone, Begun: &now, Ended: &now},
+		{Name: "failed", Rotation: online, State: restartapi.StepFailed, Begun: &now, Ended: &now},
+		{Name: "drained manually", Rotation: string(odb.Draining), State: restartapi.StepDraining, Begun: &now},
+		{Name: "draining", Rotation: online, State: restartapi.StepDraining, Begun: &now},
+		{Name: "waiting", Rotation: online, State: restartapi.StepWaiting},
 	}}); err != nil {
 		t.Fatal(err)
 	}
@@ -49,16 +50,16 @@ func TestRecentFailure(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	for name, c := range map[string]struct {
-		upgrade  api.ClusterUpgrade
+		upgrade  upgradeapi.ClusterUpgrade
 		reported bool
 	}{
-		"rolled back":          {api.ClusterUpgrade{State: api.ClusterUpgradeRolledBack, Ended: &now}, true},
-		"failed after abort":   {api.ClusterUpgrade{State: api.ClusterUpgradeFailed, Ended: &now, AbortedBy: "ada"}, true},
-		"rolled back by abort": {api.ClusterUpgrade{State: api.ClusterUpgradeRolledBack, Ended: &now, AbortedBy: "ada"}, false},
-		"failed yesterday":     {api.ClusterUpgrade{State: api.ClusterUpgradeFailed, Ended: new(now.Add(-25 * time.Hour))}, false},
-		"rejected":             {api.ClusterUpgrade{State: api.ClusterUpgradeRejected, Ended: &now}, false},
-		"rolling back":         {api.ClusterUpgrade{State: api.ClusterUpgradeRollingBack}, false},
-		"done":                 {api.ClusterUpgrade{State: api.ClusterUpgradeDone, Ended: &now}, false},
+		"rolled back":          {upgradeapi.ClusterUpgrade{State: upgradeapi.ClusterUpgradeRolledBack, Ended: &now}, true},
+		"failed after abort":   {upgradeapi.ClusterUpgrade{State: upgradeapi.ClusterUpgradeFailed, Ended: &now, AbortedBy: "ada"}, true},
+		"rolled back by abort": {upgradeapi.ClusterUpgrade{State: upgradeapi.ClusterUpgradeRolledBack, Ended: &now, AbortedBy: "ada"}, false},
+		"failed yesterday":     {upgradeapi.ClusterUpgrade{State: upgradeapi.ClusterUpgradeFailed, Ended: new(now.Add(-25 * time.Hour))}, false},
+		"rejected":             {upgradeapi.ClusterUpgrade{State: upgradeapi.ClusterUpgradeRejected, Ended: &now}, false},
+		"rolling back":         {upgradeapi.ClusterUpgrade{State: upgradeapi.ClusterUpgradeRollingBack}, false},
+		"done":                 {upgradeapi.ClusterUpgrade{State: upgradeapi.ClusterUpgradeDone, Ended: &now}, false},
 	} {
 		marks := &markMap{values: map[string]string{}}
 		c.upgrade.Error = "a: it crashed"

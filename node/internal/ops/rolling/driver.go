@@ -4,9 +4,10 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/runtime/drain"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/restartapi"
 	"signalbox.internal/odb"
 )
 
@@ -15,7 +16,7 @@ type driver struct {
 	*Restarts
 	*heldLease
 	saved time.Time
-	now   api.RollingRestart
+	now   restartapi.RollingRestart
 	told  time.Time // when the node at work was told to restart
 	leave bool      // this node is to restart: somebody else goes on
 
@@ -72,11 +73,11 @@ func (d *driver) save(ctx context.Context) error {
 
 // saveNews notes how a node is and saves it when that is news, and now and then though
 // it is none: a long wait must not look forgotten to who takes over.
-func (d *driver) saveNews(ctx context.Context, s *api.RestartStep, seen api.Node) error {
+func (d *driver) saveNews(ctx context.Context, s *restartapi.RestartStep, seen nodeapi.Node) error {
 	newStep := time.Since(s.Since) < 2*lookEvery
 	newProcess := answers(seen) && !s.Started.Equal(seen.Started)
 	var work *base.RunningWork
-	if s.State == api.StepDraining {
+	if s.State == restartapi.StepDraining {
 		work = seen.Work.Summary(maxStoredItems)
 	}
 	newLoad := s.InFlight != seen.InFlight || !s.Work.Equal(work)
@@ -92,7 +93,7 @@ func (d *driver) saveNews(ctx context.Context, s *api.RestartStep, seen api.Node
 }
 
 // rotate gives the node at work another rotation, if the lease is still this driver's.
-func (d *driver) rotate(ctx context.Context, s *api.RestartStep, to odb.Rotation) error {
+func (d *driver) rotate(ctx context.Context, s *restartapi.RestartStep, to odb.Rotation) error {
 	if err := d.hold(ctx, 0); err != nil {
 		return err
 	}

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/binstore"
 	"signalbox.internal/node/internal/platform/binstore/binstoretest"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 )
 
@@ -77,8 +77,8 @@ func TestRejectionNamesMemberAndRemedy(t *testing.T) {
 		w.binaries = binstore.New(t.TempDir(), binstoretest.NewSigner(t).PublicKey)
 		w.start()
 		c.begin("2.0.0")
-		c.expectEnd(api.ClusterUpgradeRejected, "w: the binary is signed with key", oldVersion)
-		c.expectEnd(api.ClusterUpgradeRejected, "SIGNALBOX_UPGRADE_KEYS for a witness", oldVersion)
+		c.expectEnd(upgradeapi.ClusterUpgradeRejected, "w: the binary is signed with key", oldVersion)
+		c.expectEnd(upgradeapi.ClusterUpgradeRejected, "SIGNALBOX_UPGRADE_KEYS for a witness", oldVersion)
 	})
 }
 
@@ -86,17 +86,17 @@ func TestRejectionNamesMemberAndRemedy(t *testing.T) {
 func TestRollbackRetainsRunningBinary(t *testing.T) {
 	simulate(t, func(t *testing.T, c *simCluster) {
 		c.begin("2.0.0")
-		c.expectEnd(api.ClusterUpgradeDone, "", "2.0.0")
+		c.expectEnd(upgradeapi.ClusterUpgradeDone, "", "2.0.0")
 		for _, broken := range []string{"3.0.0 crashes@a", "4.0.0 crashes@c"} {
 			c.begin(broken)
-			c.expectEnd(api.ClusterUpgradeRolledBack, "failed to start", "2.0.0")
+			c.expectEnd(upgradeapi.ClusterUpgradeRolledBack, "failed to start", "2.0.0")
 		}
 		for _, m := range c.members {
 			m.kill()
 			m.start()
 		}
 		synctest.Wait()
-		c.expectEnd(api.ClusterUpgradeRolledBack, "", "2.0.0")
+		c.expectEnd(upgradeapi.ClusterUpgradeRolledBack, "", "2.0.0")
 	})
 }
 
@@ -105,7 +105,7 @@ func TestLongestReportFitsIntoMark(t *testing.T) {
 	store, _ := newStore(t)
 	for _, character := range []string{`"`, "<", "\x00", "\u2028", "\xff"} {
 		text, version := strings.Repeat(character, 5000), "10.10.10+10000.g0123abc"
-		r := report{Version: version, To: version, Platform: "windows/amd64", Upgrade: odb.NewID(), Done: api.MemberConfirming, Obstacle: text, Waiting: text, Error: text}
+		r := report{Version: version, To: version, Platform: "windows/amd64", Upgrade: odb.NewID(), Done: upgradeapi.MemberConfirming, Obstacle: text, Waiting: text, Error: text}
 		if err := writeReport(t.Context(), store, "a", r); err != nil {
 			t.Errorf("%q: %v", character, err)
 		}

@@ -6,7 +6,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 )
 
@@ -34,14 +35,16 @@ func TestFormerCoordinatorCannotOverwrite(t *testing.T) {
 			return (&driver{Restarts: New(Config{Store: s}), heldLease: l}).save(ctx)
 		},
 		upgradeRecord: func(s Store, l *heldLease) error {
-			members := func(context.Context) ([]api.UpgradeMember, error) { return []api.UpgradeMember{{ID: "a"}}, nil }
-			cfg := UpgradesConfig{Node: "former", Store: upgradeStore{Store: s}, Topology: func(context.Context) api.Topology { return api.Topology{} }}
+			members := func(context.Context) ([]upgradeapi.UpgradeMember, error) {
+				return []upgradeapi.UpgradeMember{{ID: "a"}}, nil
+			}
+			cfg := UpgradesConfig{Node: "former", Store: upgradeStore{Store: s}, Topology: func(context.Context) nodeapi.Topology { return nodeapi.Topology{} }}
 			return (&upgradeDriver{cfg: cfg, members: members}).poll(ctx, l)
 		},
 	} {
 		for write := 1; write <= 2; write++ {
 			store, _ := newStore(t)
-			state := api.ClusterUpgrade{State: api.ClusterUpgradePreparing, Members: []api.UpgradeStep{{ID: "a", State: api.MemberPrepared}}}
+			state := upgradeapi.ClusterUpgrade{State: upgradeapi.ClusterUpgradePreparing, Members: []upgradeapi.UpgradeStep{{ID: "a", State: upgradeapi.MemberPrepared}}}
 			former, err := takeLease(ctx, store, "former")
 			if err := errors.Join(err, r.save(ctx, store, state)); err != nil {
 				t.Fatal(err)
@@ -49,7 +52,7 @@ func TestFormerCoordinatorCannotOverwrite(t *testing.T) {
 			err = advance(&stallingStore{store, write, func() {
 				released := store.ReleaseLease(ctx, former.lease)
 				next, err := takeLease(ctx, store, "successor")
-				if err := errors.Join(released, err, r.save(next.fenced(ctx), store, api.ClusterUpgrade{Driver: "successor"})); err != nil {
+				if err := errors.Join(released, err, r.save(next.fenced(ctx), store, upgradeapi.ClusterUpgrade{Driver: "successor"})); err != nil {
 					t.Fatal(err)
 				}
 			}}, former)

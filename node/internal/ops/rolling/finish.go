@@ -4,13 +4,13 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/restartapi"
 	"signalbox.internal/odb"
 )
 
 // putBack ends the restart before the node at work was restarted: it gets its
 // rotation back.
-func (d *driver) putBack(ctx context.Context, s *api.RestartStep, step, state, why string) error {
+func (d *driver) putBack(ctx context.Context, s *restartapi.RestartStep, step, state, why string) error {
 	if s.Drained {
 		if err := d.rotate(ctx, s, odb.Online); err != nil {
 			return err
@@ -18,16 +18,16 @@ func (d *driver) putBack(ctx context.Context, s *api.RestartStep, step, state, w
 		s.Drained = false
 	}
 	endTurn(s, step, why)
-	if state == api.RestartFailed {
+	if state == restartapi.RestartFailed {
 		return d.finish(ctx, state, s.Name+": "+why)
 	}
 	return d.finish(ctx, state, "")
 }
 
 // fail ends the restart at a node that is left as it is.
-func (d *driver) fail(ctx context.Context, s *api.RestartStep, why string) error {
-	endTurn(s, api.StepFailed, why)
-	return d.finish(ctx, api.RestartFailed, s.Name+": "+why)
+func (d *driver) fail(ctx context.Context, s *restartapi.RestartStep, why string) error {
+	endTurn(s, restartapi.StepFailed, why)
+	return d.finish(ctx, restartapi.RestartFailed, s.Name+": "+why)
 }
 
 // forget ends a restart that nobody carried on since it was saved.
@@ -38,19 +38,19 @@ func (d *driver) forget(ctx context.Context, savedAt time.Time) error {
 		if s.Begun == nil || s.Ended != nil {
 			continue
 		}
-		endTurn(s, api.StepFailed, why)
+		endTurn(s, restartapi.StepFailed, why)
 		if s.Drained {
 			s.Error += "; it may still be drained"
 		}
 	}
-	return d.finish(ctx, api.RestartFailed, why)
+	return d.finish(ctx, restartapi.RestartFailed, why)
 }
 
 // finish ends the restart; who has not had a turn is left alone.
 func (d *driver) finish(ctx context.Context, state, why string) error {
 	for i := range d.now.Nodes {
 		if s := &d.now.Nodes[i]; s.Ended == nil {
-			endTurn(s, api.StepLeft, "it was not restarted")
+			endTurn(s, restartapi.StepLeft, "it was not restarted")
 		}
 	}
 	now := time.Now().UTC()
@@ -64,7 +64,7 @@ func (d *driver) finish(ctx context.Context, state, why string) error {
 }
 
 // endTurn ends the turn of a node.
-func endTurn(s *api.RestartStep, state, why string) {
+func endTurn(s *restartapi.RestartStep, state, why string) {
 	enter(s, state)
 	ended := s.Since
 	s.Error, s.Ended = why, &ended

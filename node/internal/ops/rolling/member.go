@@ -13,12 +13,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/api/release"
 	"signalbox.internal/node/internal/platform/binstore"
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/node/internal/runtime/drain"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -43,7 +43,7 @@ type Process interface {
 	// Switchable returns an error if the process can never switch to another binary.
 	Switchable() error
 	// Inspect runs a binary to check that it could take over. It returns its version and migrations.
-	Inspect(ctx context.Context, file string) (api.Upgrade, error)
+	Inspect(ctx context.Context, file string) (upgradeapi.Upgrade, error)
 	// Switch starts the switch to a binary. The member then stops, and a new one is created in
 	// whichever process continues.
 	Switch(ctx context.Context, file string, timeout time.Duration) error
@@ -202,7 +202,7 @@ func (m *Member) poll(ctx context.Context) bool {
 		return false
 	}
 	r := m.describe()
-	if m.state.Attempt.Pending() || u.instruction(m.cfg.ID) == api.MemberFinishing {
+	if m.state.Attempt.Pending() || u.instruction(m.cfg.ID) == upgradeapi.MemberFinishing {
 		m.checkHealth(ctx, odbErr)
 	}
 	err := errors.Join(m.superviseAttempt(ctx, u, odbErr == nil), m.followMigration(ctx, odbErr))
@@ -254,19 +254,19 @@ func (m *Member) carryOut(ctx context.Context, u upgradeState, instruction strin
 	begun := a.Upgrade == u.ID
 	done := false
 	switch instruction {
-	case api.MemberPreparing:
+	case upgradeapi.MemberPreparing:
 		done = m.prepare(ctx, u, r)
-	case api.MemberTesting:
+	case upgradeapi.MemberTesting:
 		// A witness has no configuration to test, and its preparation has checked its replica.
 		if done = m.cfg.Witness || begun && a.Phase == binstore.Tested; !done && !begun {
 			return m.begin(ctx, u, binstore.Testing)
 		}
-	case api.MemberSwitching, api.MemberConfirming:
+	case upgradeapi.MemberSwitching, upgradeapi.MemberConfirming:
 		if !begun {
 			return m.begin(ctx, u, binstore.Trial)
 		}
 		done = a.Phase == binstore.Trial && m.settled(r)
-	case api.MemberFinishing:
+	case upgradeapi.MemberFinishing:
 		if !begun || a.Phase == binstore.Tested {
 			return m.begin(ctx, u, binstore.Final)
 		}
@@ -275,7 +275,7 @@ func (m *Member) carryOut(ctx context.Context, u upgradeState, instruction strin
 				return err
 			}
 		}
-	case api.MemberReverting:
+	case upgradeapi.MemberReverting:
 		done = !begun || !a.Pending() && !m.mustReturn()
 	}
 	if done {
@@ -316,9 +316,9 @@ func (m *Member) settled(r *report) bool {
 }
 
 // inspect verifies a stored binary, and checks that it is not older and could take over.
-func (m *Member) inspect(ctx context.Context, hash string) (api.Upgrade, error) {
+func (m *Member) inspect(ctx context.Context, hash string) (upgradeapi.Upgrade, error) {
 	if err := m.cfg.Binaries.Verify(hash); err != nil {
-		return api.Upgrade{}, err
+		return upgradeapi.Upgrade{}, err
 	}
 	found, err := m.cfg.Process.Inspect(ctx, m.cfg.Binaries.Path(hash))
 	if found.To != "" && release.Compare(found.To, m.cfg.Version) < 0 {

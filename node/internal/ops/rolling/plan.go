@@ -6,7 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/restartapi"
 	"signalbox.internal/odb"
 )
 
@@ -14,23 +15,23 @@ import (
 const mostNodes = 200
 
 // Plan says what a restart of nodes, by name or id, would do; of all when none is given.
-func (r *Restarts) Plan(ctx context.Context, names []string) (api.RestartPlan, error) {
+func (r *Restarts) Plan(ctx context.Context, names []string) (restartapi.RestartPlan, error) {
 	busy, err := inProgress(ctx, r.cfg.Store)
 	if err != nil {
-		return api.RestartPlan{}, err
+		return restartapi.RestartPlan{}, err
 	}
 	t := r.cfg.Cluster.Topology(ctx)
 	todo, err := choose(t.Nodes, names)
 	if err != nil {
-		return api.RestartPlan{}, err
+		return restartapi.RestartPlan{}, err
 	}
-	p := api.RestartPlan{Possible: true, Nodes: []api.RestartStep{}, Checks: checks(busy, t, todo, r.handsOver(t))}
+	p := restartapi.RestartPlan{Possible: true, Nodes: []restartapi.RestartStep{}, Checks: checks(busy, t, todo, r.handsOver(t))}
 	for _, c := range p.Checks {
 		p.Possible = p.Possible && (c.OK || !c.Blocks)
 	}
 	for _, n := range todo {
-		p.Nodes = append(p.Nodes, api.RestartStep{
-			Name: n.Name, ID: n.ID, State: api.StepWaiting, Since: t.At, Rotation: n.Rotation, Before: n.Started, Started: n.Started,
+		p.Nodes = append(p.Nodes, restartapi.RestartStep{
+			Name: n.Name, ID: n.ID, State: restartapi.StepWaiting, Since: t.At, Rotation: n.Rotation, Before: n.Started, Started: n.Started,
 			Revision: n.Revision, InFlight: n.InFlight,
 		})
 	}
@@ -38,18 +39,18 @@ func (r *Restarts) Plan(ctx context.Context, names []string) (api.RestartPlan, e
 }
 
 // checks looks at what speaks against a restart of todo.
-func checks(busy string, t api.Topology, todo []api.Node, handover bool) []api.RestartCheck {
+func checks(busy string, t nodeapi.Topology, todo []nodeapi.Node, handover bool) []restartapi.RestartCheck {
 	var split string
 	if len(t.Parts) > 1 {
 		split = "the cluster is partitioned: some nodes cannot reach each other"
 	}
-	silent := func(n api.Node) bool { return !answers(n) }
-	byHand := func(n api.Node) bool { return answers(n) && !n.Supervised }
-	notUp := func(n api.Node) bool { return n.State != "up" }
-	notOnline := func(n api.Node) bool { return !isOnline(n.Rotation) }
-	interrupts := func(n api.Node) bool { return !handover && irreplaceable(t.Nodes)(n) }
+	silent := func(n nodeapi.Node) bool { return !answers(n) }
+	byHand := func(n nodeapi.Node) bool { return answers(n) && !n.Supervised }
+	notUp := func(n nodeapi.Node) bool { return n.State != "up" }
+	notOnline := func(n nodeapi.Node) bool { return !isOnline(n.Rotation) }
+	interrupts := func(n nodeapi.Node) bool { return !handover && irreplaceable(t.Nodes)(n) }
 	blocks, warns := true, false
-	return []api.RestartCheck{
+	return []restartapi.RestartCheck{
 		check("idle", blocks, busy),
 		check("answers", blocks, describeMatching(todo, silent, "does not respond")),
 		check("supervised", blocks, describeMatching(todo, byHand, "was started manually, so nothing would restart it")),
@@ -61,17 +62,17 @@ func checks(busy string, t api.Topology, todo []api.Node, handover bool) []api.R
 	}
 }
 
-func check(id string, blocks bool, text string) api.RestartCheck {
-	return api.RestartCheck{ID: id, OK: text == "", Blocks: blocks, Text: text}
+func check(id string, blocks bool, text string) restartapi.RestartCheck {
+	return restartapi.RestartCheck{ID: id, OK: text == "", Blocks: blocks, Text: text}
 }
 
 // choose returns the nodes to restart, the one that answers last: it drives until its
 // own turn.
-func choose(all []api.Node, names []string) ([]api.Node, error) {
+func choose(all []nodeapi.Node, names []string) ([]nodeapi.Node, error) {
 	const op = "plan restart"
-	var out []api.Node
+	var out []nodeapi.Node
 	for _, name := range names {
-		if !slices.ContainsFunc(all, func(n api.Node) bool { return n.Name == name || n.ID == name }) {
+		if !slices.ContainsFunc(all, func(n nodeapi.Node) bool { return n.Name == name || n.ID == name }) {
 			return nil, odb.Errorf(odb.NotFound, op, name, "no such node")
 		}
 	}
@@ -84,12 +85,12 @@ func choose(all []api.Node, names []string) ([]api.Node, error) {
 		return nil, odb.Errorf(odb.Invalid, op, "", "%d nodes exceed the limit of %d per rolling restart; specify which nodes to restart", len(out), mostNodes)
 	}
 	turn := map[bool]int{false: 0, true: 1} // by whether it is this node
-	slices.SortStableFunc(out, func(a, b api.Node) int { return cmp.Compare(turn[a.Local], turn[b.Local]) })
+	slices.SortStableFunc(out, func(a, b nodeapi.Node) int { return cmp.Compare(turn[a.Local], turn[b.Local]) })
 	return out, nil
 }
 
 // describeMatching says of which nodes something is true; empty for none.
-func describeMatching(nodes []api.Node, is func(api.Node) bool, what string) string {
+func describeMatching(nodes []nodeapi.Node, is func(nodeapi.Node) bool, what string) string {
 	var out []string
 	for _, n := range nodes {
 		if is(n) {
@@ -100,21 +101,21 @@ func describeMatching(nodes []api.Node, is func(api.Node) bool, what string) str
 }
 
 // notLevel reports whether a node that answers runs an older revision than another.
-func notLevel(nodes []api.Node) func(api.Node) bool {
+func notLevel(nodes []nodeapi.Node) func(nodeapi.Node) bool {
 	var newest int64
 	for _, n := range nodes {
 		newest = max(newest, n.Revision)
 	}
-	return func(n api.Node) bool { return answers(n) && n.Revision < newest }
+	return func(n nodeapi.Node) bool { return answers(n) && n.Revision < newest }
 }
 
 // irreplaceable reports whether a node takes requests and no other does.
-func irreplaceable(all []api.Node) func(api.Node) bool {
-	return func(n api.Node) bool {
-		standsIn := func(o api.Node) bool { return o.ID != n.ID && o.Ready && isOnline(o.Rotation) && isServer(o) }
+func irreplaceable(all []nodeapi.Node) func(nodeapi.Node) bool {
+	return func(n nodeapi.Node) bool {
+		standsIn := func(o nodeapi.Node) bool { return o.ID != n.ID && o.Ready && isOnline(o.Rotation) && isServer(o) }
 		return isOnline(n.Rotation) && isServer(n) && !slices.ContainsFunc(all, standsIn)
 	}
 }
 
 // isServer reports whether a node answers requests itself.
-func isServer(n api.Node) bool { return len(n.Roles) == 0 || slices.Contains(n.Roles, "server") }
+func isServer(n nodeapi.Node) bool { return len(n.Roles) == 0 || slices.Contains(n.Roles, "server") }

@@ -6,8 +6,8 @@ import (
 	"io"
 	"sync/atomic"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/binstore"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 // preparation fetches and checks a member's binary in the background.
@@ -16,7 +16,7 @@ type preparation struct {
 	cancel   context.CancelFunc
 	received atomic.Int64
 	done     chan struct{} // closed when found and err are set
-	found    api.Upgrade
+	found    upgradeapi.Upgrade
 	err      error
 }
 
@@ -60,13 +60,13 @@ func (m *Member) prepare(ctx context.Context, u upgradeState, r *report) bool {
 	return p.err == nil
 }
 
-func (m *Member) fetchAndInspect(ctx context.Context, u upgradeState, progress io.Writer) (api.Upgrade, error) {
+func (m *Member) fetchAndInspect(ctx context.Context, u upgradeState, progress io.Writer) (upgradeapi.Upgrade, error) {
 	binary, found := u.binaryFor(binstore.Platform)
 	if !found {
-		return api.Upgrade{}, errors.New("it needs a binary for " + binstore.Platform)
+		return upgradeapi.Upgrade{}, errors.New("it needs a binary for " + binstore.Platform)
 	}
 	if err := m.cfg.Binaries.CheckKey(binary.Signature); err != nil {
-		return api.Upgrade{}, err
+		return upgradeapi.Upgrade{}, err
 	}
 	if m.cfg.Binaries.Verify(binary.SHA256) != nil {
 		err := m.cfg.Fetch(ctx, binary.SHA256, func(r io.Reader) error {
@@ -74,7 +74,7 @@ func (m *Member) fetchAndInspect(ctx context.Context, u upgradeState, progress i
 			return err
 		})
 		if err != nil {
-			return api.Upgrade{}, err
+			return upgradeapi.Upgrade{}, err
 		}
 	}
 	return m.inspect(ctx, binary.SHA256)

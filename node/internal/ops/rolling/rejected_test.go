@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/binstore"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 )
 
@@ -16,7 +16,7 @@ import (
 func TestRejectedBinaryDoesNotFollowMigration(t *testing.T) {
 	simulate(t, func(t *testing.T, c *simCluster) {
 		c.begin("2.0.0 migrates unhealthy@c")
-		c.expectEnd(api.ClusterUpgradeRolledBack, "failed its test start", oldVersion)
+		c.expectEnd(upgradeapi.ClusterUpgradeRolledBack, "failed its test start", oldVersion)
 		<-time.After(2 * idleEvery)               // simulated time
 		for _, name := range []string{"b", "c"} { // b has passed its test
 			m, log := c.member(name), slog.New(slog.DiscardHandler)
@@ -50,7 +50,7 @@ func TestOutputIsSeparateFromError(t *testing.T) {
 			t.Fatal(err)
 		}
 		b.start()
-		plain := c.await(api.ClusterUpgrade.Over)
+		plain := c.await(upgradeapi.ClusterUpgrade.Over)
 		full, err := c.member("a").api().StateWithOutput(t.Context())
 		if err != nil || !strings.HasPrefix(plain.Error, "b: ") {
 			t.Fatalf("got %+v, %v", plain, err)

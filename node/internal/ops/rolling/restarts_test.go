@@ -12,23 +12,24 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/restartapi"
 	"signalbox.internal/odb"
 )
 
 // fleet is a cluster in memory: its nodes do at once what they are told.
 type fleet struct {
 	mu      sync.Mutex
-	nodes   []api.Node
+	nodes   []nodeapi.Node
 	refusal string // why no node restarts; empty: they do
 }
 
 func newFleet(names ...string) *fleet {
 	f := &fleet{}
 	for i, name := range names {
-		f.nodes = append(f.nodes, api.Node{
+		f.nodes = append(f.nodes, nodeapi.Node{
 			Name: name, ID: "id-" + name, State: "up", Rotation: string(odb.Online), Ready: true, Supervised: true,
 			Work: &base.RunningWork{}, Revision: 7, Started: time.Now().Add(-time.Hour - time.Duration(i)*time.Second).UTC(),
 		})
@@ -37,7 +38,7 @@ func newFleet(names ...string) *fleet {
 }
 
 // change calls f with a node, whose name or id is given.
-func (f *fleet) change(name string, change func(*api.Node)) {
+func (f *fleet) change(name string, change func(*nodeapi.Node)) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for i := range f.nodes {
@@ -48,7 +49,7 @@ func (f *fleet) change(name string, change func(*api.Node)) {
 }
 
 func (f *fleet) restart(name string) {
-	f.change(name, func(n *api.Node) { n.Started = time.Now().UTC() })
+	f.change(name, func(n *nodeapi.Node) { n.Started = time.Now().UTC() })
 }
 
 // seenBy is the cluster as one of its nodes sees it.
@@ -57,29 +58,29 @@ type seenBy struct {
 	name string
 }
 
-func (c seenBy) Topology(context.Context) api.Topology {
+func (c seenBy) Topology(context.Context) nodeapi.Topology {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	t := api.Topology{At: time.Now().UTC(), Nodes: slices.Clone(c.nodes)}
+	t := nodeapi.Topology{At: time.Now().UTC(), Nodes: slices.Clone(c.nodes)}
 	for i := range t.Nodes {
 		t.Nodes[i].Local = t.Nodes[i].Name == c.name
 	}
 	return t
 }
 
-func (c seenBy) Look(ctx context.Context, id string) (api.Node, error) {
+func (c seenBy) Look(ctx context.Context, id string) (nodeapi.Node, error) {
 	for _, n := range c.Topology(ctx).Nodes {
 		if n.ID == id {
 			return n, nil
 		}
 	}
-	return api.Node{}, errors.New("it is no longer a member of the cluster")
+	return nodeapi.Node{}, errors.New("it is no longer a member of the cluster")
 }
 
 func (c seenBy) Refresh(context.Context) error { return nil }
 
 func (c seenBy) SetRotation(_ context.Context, id string, to odb.Rotation) error {
-	c.change(id, func(n *api.Node) { n.Rotation, n.Ready = string(to), to == odb.Online })
+	c.change(id, func(n *nodeapi.Node) { n.Rotation, n.Ready = string(to), to == odb.Online })
 	return nil
 }
 
@@ -92,12 +93,12 @@ func (c seenBy) RestartProcess(_ context.Context, id string, _ time.Time) error 
 }
 
 // on runs the restarts of a node until the test ends; ended hears what it drove to its end.
-func (f *fleet) on(t *testing.T, name string, store Store, ended chan<- api.RollingRestart) *Restarts {
+func (f *fleet) on(t *testing.T, name string, store Store, ended chan<- restartapi.RollingRestart) *Restarts {
 	t.Helper()
 	r := New(Config{
 		Node: name, Store: store, Cluster: seenBy{f, name}, Active: func() bool { return true },
 		Restart: func() error { f.restart(name); return nil },
-		Ended:   func(r api.RollingRestart) { ended <- r }, Log: slog.New(slog.DiscardHandler),
+		Ended:   func(r restartapi.RollingRestart) { ended <- r }, Log: slog.New(slog.DiscardHandler),
 	})
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan error, 1)
@@ -111,14 +112,14 @@ func (f *fleet) on(t *testing.T, name string, store Store, ended chan<- api.Roll
 	return r
 }
 
-func await(t *testing.T, ended <-chan api.RollingRestart) api.RollingRestart {
+func await(t *testing.T, ended <-chan restartapi.RollingRestart) restartapi.RollingRestart {
 	t.Helper()
 	select {
 	case r := <-ended:
 		return r
 	case <-time.After(testkit.Patience):
 		t.Fatal("the restart does not end")
-		return api.RollingRestart{}
+		return restartapi.RollingRestart{}
 	}
 }
 
@@ -126,16 +127,16 @@ func await(t *testing.T, ended <-chan api.RollingRestart) api.RollingRestart {
 func TestAllNodesRestart(t *testing.T) {
 	t.Parallel()
 	store, _ := newStore(t)
-	f, ended := newFleet("one", "two", "three"), make(chan api.RollingRestart, 3)
+	f, ended := newFleet("one", "two", "three"), make(chan restartapi.RollingRestart, 3)
 	first := f.on(t, "one", store, ended)
 	f.on(t, "two", store, ended)
-	f.change("three", func(n *api.Node) { n.Rotation, n.Ready = string(odb.Maintenance), false })
+	f.change("three", func(n *nodeapi.Node) { n.Rotation, n.Ready = string(odb.Maintenance), false })
 	begun := time.Now()
-	if _, err := first.Begin(t.Context(), api.BeginRestart{TimeoutSeconds: 60}, "ann"); err != nil {
+	if _, err := first.Begin(t.Context(), restartapi.BeginRestart{TimeoutSeconds: 60}, "ann"); err != nil {
 		t.Fatal(err)
 	}
 	got := await(t, ended)
-	if got.State != api.RestartDone || got.By != "ann" || len(got.Nodes) != 3 || got.Nodes[2].Name != "one" {
+	if got.State != restartapi.RestartDone || got.By != "ann" || len(got.Nodes) != 3 || got.Nodes[2].Name != "one" {
 		t.Fatalf("it ended as %+v", got)
 	}
 	for i, n := range (seenBy{f, "one"}).Topology(t.Context()).Nodes {
@@ -143,11 +144,11 @@ func TestAllNodesRestart(t *testing.T) {
 		if n.Name == "three" {
 			want = string(odb.Maintenance)
 		}
-		if n.Started.Before(begun) || n.Rotation != want || got.Nodes[i].State != api.StepDone {
+		if n.Started.Before(begun) || n.Rotation != want || got.Nodes[i].State != restartapi.StepDone {
 			t.Errorf("%s runs since %s and is %s; its step is %+v", n.Name, n.Started, n.Rotation, got.Nodes[i])
 		}
 	}
-	if last, err := first.State(t.Context()); err != nil || last.ID != got.ID || last.State != api.RestartDone {
+	if last, err := first.State(t.Context()); err != nil || last.ID != got.ID || last.State != restartapi.RestartDone {
 		t.Errorf("afterwards it is %+v, %v", last, err)
 	}
 }
@@ -156,13 +157,13 @@ func TestAllNodesRestart(t *testing.T) {
 func TestRefusalEndsTheRestart(t *testing.T) {
 	t.Parallel()
 	store, _ := newStore(t)
-	f, ended := newFleet("one", "two"), make(chan api.RollingRestart, 1)
+	f, ended := newFleet("one", "two"), make(chan restartapi.RollingRestart, 1)
 	f.refusal = "nothing would start it again"
-	if _, err := f.on(t, "one", store, ended).Begin(t.Context(), api.BeginRestart{TimeoutSeconds: 60}, "ann"); err != nil {
+	if _, err := f.on(t, "one", store, ended).Begin(t.Context(), restartapi.BeginRestart{TimeoutSeconds: 60}, "ann"); err != nil {
 		t.Fatal(err)
 	}
 	got := await(t, ended)
-	if got.State != api.RestartFailed || got.Error != "two: "+f.refusal || got.Nodes[0].Drained || got.Nodes[1].State != api.StepLeft {
+	if got.State != restartapi.RestartFailed || got.Error != "two: "+f.refusal || got.Nodes[0].Drained || got.Nodes[1].State != restartapi.StepLeft {
 		t.Errorf("it ended as %+v", got)
 	}
 	if n, err := (seenBy{f, "one"}).Look(t.Context(), "id-two"); err != nil || n.Rotation != string(odb.Online) {
@@ -176,12 +177,12 @@ func TestOldRestartIsForgotten(t *testing.T) {
 	t.Parallel()
 	store, file := newStore(t)
 	now := time.Now().UTC()
-	step := func(name, state string, begun *time.Time) api.RestartStep {
-		return api.RestartStep{Name: name, ID: "id-" + name, State: state, Since: now, Begun: begun, Drained: begun != nil, Rotation: "online", Before: now, Started: now}
+	step := func(name, state string, begun *time.Time) restartapi.RestartStep {
+		return restartapi.RestartStep{Name: name, ID: "id-" + name, State: state, Since: now, Begun: begun, Drained: begun != nil, Rotation: "online", Before: now, Started: now}
 	}
-	err := save(t.Context(), store, api.RollingRestart{
-		ID: "x", State: api.RestartRunning, By: "ann", Begun: now, TimeoutSeconds: 60,
-		Nodes: []api.RestartStep{step("one", api.StepDraining, &now), step("two", api.StepWaiting, nil)},
+	err := save(t.Context(), store, restartapi.RollingRestart{
+		ID: "x", State: restartapi.RestartRunning, By: "ann", Begun: now, TimeoutSeconds: 60,
+		Nodes: []restartapi.RestartStep{step("one", restartapi.StepDraining, &now), step("two", restartapi.StepWaiting, nil)},
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -194,16 +195,16 @@ func TestOldRestartIsForgotten(t *testing.T) {
 	if err = errors.Join(err, db.Close()); err != nil {
 		t.Fatal(err)
 	}
-	ended := make(chan api.RollingRestart, 1)
+	ended := make(chan restartapi.RollingRestart, 1)
 	newFleet("one", "two").on(t, "one", store, ended)
 	got := await(t, ended)
-	if got.State != api.RestartFailed || !strings.Contains(got.Error, "no node has continued it") {
+	if got.State != restartapi.RestartFailed || !strings.Contains(got.Error, "no node has continued it") {
 		t.Errorf("it ended as %+v", got)
 	}
-	if first := got.Nodes[0]; first.State != api.StepFailed || !strings.Contains(first.Error, "may still be drained") {
+	if first := got.Nodes[0]; first.State != restartapi.StepFailed || !strings.Contains(first.Error, "may still be drained") {
 		t.Errorf("the node at work is %+v", first)
 	}
-	if second := got.Nodes[1]; second.State != api.StepLeft {
+	if second := got.Nodes[1]; second.State != restartapi.StepLeft {
 		t.Errorf("the other node is %+v", second)
 	}
 }
@@ -213,20 +214,20 @@ func TestOldRestartIsForgotten(t *testing.T) {
 func TestAbortPutsBackWhatADeadDriverDrained(t *testing.T) {
 	t.Parallel()
 	store, _ := newStore(t)
-	f, ended := newFleet("one", "two"), make(chan api.RollingRestart, 1)
+	f, ended := newFleet("one", "two"), make(chan restartapi.RollingRestart, 1)
 	if err := (seenBy{f, "one"}).SetRotation(t.Context(), "id-two", odb.Draining); err != nil {
 		t.Fatal(err)
 	}
 	now := time.Now().UTC()
-	err := save(t.Context(), store, api.RollingRestart{
-		ID: "x", State: api.RestartAborting, By: "ann", AbortedBy: "ann", Begun: now, TimeoutSeconds: 60,
-		Nodes: []api.RestartStep{{Name: "two", ID: "id-two", State: api.StepDraining, Since: now, Begun: &now, Rotation: "online", Before: now, Started: now}},
+	err := save(t.Context(), store, restartapi.RollingRestart{
+		ID: "x", State: restartapi.RestartAborting, By: "ann", AbortedBy: "ann", Begun: now, TimeoutSeconds: 60,
+		Nodes: []restartapi.RestartStep{{Name: "two", ID: "id-two", State: restartapi.StepDraining, Since: now, Begun: &now, Rotation: "online", Before: now, Started: now}},
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	f.on(t, "one", store, ended)
-	if got := await(t, ended); got.State != api.RestartAborted || got.Nodes[0].State != api.StepLeft {
+	if got := await(t, ended); got.State != restartapi.RestartAborted || got.Nodes[0].State != restartapi.StepLeft {
 		t.Errorf("it ended as %+v", got)
 	}
 	if n, err := (seenBy{f, "one"}).Look(t.Context(), "id-two"); err != nil || n.Rotation != string(odb.Online) {
@@ -239,15 +240,15 @@ func TestPlan(t *testing.T) {
 	t.Parallel()
 	store, _ := newStore(t)
 	for name, tc := range map[string]struct {
-		trouble func(*api.Node) // of the node two
-		failed  string          // ids of checks
+		trouble func(*nodeapi.Node) // of the node two
+		failed  string              // ids of checks
 		blocked bool
 	}{
-		"nothing":       {func(*api.Node) {}, "", false},
-		"silent":        {func(n *api.Node) { n.Started, n.State, n.Ready = time.Time{}, "unknown", false }, "answers up spare", true},
-		"by hand":       {func(n *api.Node) { n.Supervised = false }, "supervised", true},
-		"behind":        {func(n *api.Node) { n.Revision-- }, "level", false},
-		"does not help": {func(n *api.Node) { n.Rotation, n.Ready = string(odb.Draining), false }, "spare rotation", false},
+		"nothing":       {func(*nodeapi.Node) {}, "", false},
+		"silent":        {func(n *nodeapi.Node) { n.Started, n.State, n.Ready = time.Time{}, "unknown", false }, "answers up spare", true},
+		"by hand":       {func(n *nodeapi.Node) { n.Supervised = false }, "supervised", true},
+		"behind":        {func(n *nodeapi.Node) { n.Revision-- }, "level", false},
+		"does not help": {func(n *nodeapi.Node) { n.Rotation, n.Ready = string(odb.Draining), false }, "spare rotation", false},
 	} {
 		f := newFleet("one", "two")
 		f.change("two", tc.trouble)

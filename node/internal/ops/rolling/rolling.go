@@ -5,8 +5,9 @@ import (
 	"log/slog"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/drain"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/restartapi"
 	"signalbox.internal/odb"
 )
 
@@ -30,10 +31,10 @@ type Store interface {
 
 // Cluster is how the nodes are seen and told from here. Nodes are named by id.
 type Cluster interface {
-	Topology(ctx context.Context) api.Topology
+	Topology(ctx context.Context) nodeapi.Topology
 	// Look asks a node how it is. One that does not answer has no Started; an error
 	// means that it is no member any more.
-	Look(ctx context.Context, id string) (api.Node, error)
+	Look(ctx context.Context, id string) (nodeapi.Node, error)
 	// Refresh reads the list of members from the ODB.
 	Refresh(ctx context.Context) error
 	// SetRotation gives a node another rotation and has all nodes hear of it.
@@ -57,7 +58,7 @@ type Config struct {
 	// Drain is how long a stopping node waits for its work before it cancels it.
 	Drain time.Duration
 	// Ended is told of a restart that is over, by the node that drove it last.
-	Ended func(api.RollingRestart)
+	Ended func(restartapi.RollingRestart)
 	Log   *slog.Logger
 }
 

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/restartapi"
 	"signalbox.internal/odb"
 )
 
@@ -27,14 +27,14 @@ var errTorn = errors.New("the state of the rolling restart or upgrade changed wh
 
 // load reads the state of the last rolling restart and when it was written. There is
 // always one; that of a cluster without any is RestartNone.
-func load(ctx context.Context, marks odb.Marks) (api.RollingRestart, time.Time, error) {
-	r := api.RollingRestart{State: api.RestartNone, Nodes: []api.RestartStep{}}
+func load(ctx context.Context, marks odb.Marks) (restartapi.RollingRestart, time.Time, error) {
+	r := restartapi.RollingRestart{State: restartapi.RestartNone, Nodes: []restartapi.RestartStep{}}
 	at, err := restartRecord.load(ctx, marks, &r)
 	return r, at, err
 }
 
 // save writes the state. Only who holds the lease may.
-func save(ctx context.Context, marks odb.Marks, r api.RollingRestart) error {
+func save(ctx context.Context, marks odb.Marks, r restartapi.RollingRestart) error {
 	return restartRecord.save(ctx, marks, r)
 }
 

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/restartapi"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -30,15 +30,15 @@ func TestStateOfManyNodes(t *testing.T) {
 	t.Parallel()
 	store, _ := newStore(t)
 	none, _, err := load(t.Context(), store)
-	if err != nil || none.State != api.RestartNone || !none.Over() {
+	if err != nil || none.State != restartapi.RestartNone || !none.Over() {
 		t.Errorf("before the first it is %+v, %v", none, err)
 	}
 	now := time.Now().UTC()
 	for _, nodes := range []int{200, 1, 50, 3} {
-		want := api.RollingRestart{ID: "x", State: api.RestartRunning, Begun: now, Nodes: []api.RestartStep{}}
+		want := restartapi.RollingRestart{ID: "x", State: restartapi.RestartRunning, Begun: now, Nodes: []restartapi.RestartStep{}}
 		for i := range nodes {
-			want.Nodes = append(want.Nodes, api.RestartStep{
-				Name: fmt.Sprintf("box-%d", i), ID: strings.Repeat("i", 26), State: api.StepFailed, Since: now, Begun: &now, Before: now, Started: now,
+			want.Nodes = append(want.Nodes, restartapi.RestartStep{
+				Name: fmt.Sprintf("box-%d", i), ID: strings.Repeat("i", 26), State: restartapi.StepFailed, Since: now, Begun: &now, Before: now, Started: now,
 				Error: "es kam nicht zurück – «" + strings.Repeat("ö", 80) + "»",
 			})
 		}

@@ -7,8 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,21 +23,21 @@ type stage struct {
 func stages(migrates bool) []stage {
 	if migrates {
 		return []stage{
-			{from: api.MemberPrepared, instruction: api.MemberTesting, done: api.MemberTested},
-			{from: api.MemberTested, instruction: api.MemberFinishing, done: api.MemberDone},
+			{from: upgradeapi.MemberPrepared, instruction: upgradeapi.MemberTesting, done: upgradeapi.MemberTested},
+			{from: upgradeapi.MemberTested, instruction: upgradeapi.MemberFinishing, done: upgradeapi.MemberDone},
 		}
 	}
 	return []stage{
-		{from: api.MemberPrepared, instruction: api.MemberSwitching, done: api.MemberSwitched},
-		{from: api.MemberSwitched, instruction: api.MemberConfirming, done: api.MemberConfirmed, together: true},
-		{from: api.MemberConfirmed, instruction: api.MemberFinishing, done: api.MemberDone, together: true},
+		{from: upgradeapi.MemberPrepared, instruction: upgradeapi.MemberSwitching, done: upgradeapi.MemberSwitched},
+		{from: upgradeapi.MemberSwitched, instruction: upgradeapi.MemberConfirming, done: upgradeapi.MemberConfirmed, together: true},
+		{from: upgradeapi.MemberConfirmed, instruction: upgradeapi.MemberFinishing, done: upgradeapi.MemberDone, together: true},
 	}
 }
 
 // stateAfter returns the member state that follows an instruction, or "" for any other state.
 func stateAfter(instruction string) string {
 	all := slices.Concat(stages(true), stages(false), []stage{
-		{instruction: api.MemberPreparing, done: api.MemberPrepared}, {instruction: api.MemberReverting, done: api.MemberReverted},
+		{instruction: upgradeapi.MemberPreparing, done: upgradeapi.MemberPrepared}, {instruction: upgradeapi.MemberReverting, done: upgradeapi.MemberReverted},
 	})
 	if i := slices.IndexFunc(all, func(s stage) bool { return s.instruction == instruction }); i >= 0 {
 		return all[i].done
@@ -44,14 +45,14 @@ func stateAfter(instruction string) string {
 	return ""
 }
 
-func isBusy(s api.UpgradeStep) bool { return stateAfter(s.State) != "" }
+func isBusy(s upgradeapi.UpgradeStep) bool { return stateAfter(s.State) != "" }
 
 // upgradeDriver coordinates an upgrade while it holds the lease. It only reads the members' reports
 // and writes their instructions, so a successor needs nothing but the stored state.
 type upgradeDriver struct {
 	upgradeState
 	cfg      UpgradesConfig
-	members  func(context.Context) ([]api.UpgradeMember, error)
+	members  func(context.Context) ([]upgradeapi.UpgradeMember, error)
 	watching time.Time // since when it could read the reports without interruption
 }
 
@@ -115,7 +116,7 @@ func (d *upgradeDriver) poll(ctx context.Context, lease *heldLease) (err error) 
 		return err
 	}
 	outcome := odb.AuditFailed
-	if d.State == api.ClusterUpgradeDone {
+	if d.State == upgradeapi.ClusterUpgradeDone {
 		outcome = odb.AuditDone
 	}
 	d.cfg.Log.InfoContext(ctx, "cluster upgrade finished", "state", d.State, "version", d.To, "reason", d.Error)
@@ -143,14 +144,14 @@ func (d *upgradeDriver) advance(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if slices.ContainsFunc(members, func(m api.UpgradeMember) bool { return m.ID == s.ID }) {
+		if slices.ContainsFunc(members, func(m upgradeapi.UpgradeMember) bool { return m.ID == s.ID }) {
 			d.observe(s, r)
-		} else if s.State != api.MemberRemoved {
-			setState(s, api.MemberRemoved)
+		} else if s.State != upgradeapi.MemberRemoved {
+			setState(s, upgradeapi.MemberRemoved)
 		}
 	}
 	for _, m := range members {
-		if !d.Committed && !slices.ContainsFunc(d.Members, func(s api.UpgradeStep) bool { return s.ID == m.ID }) {
+		if !d.Committed && !slices.ContainsFunc(d.Members, func(s upgradeapi.UpgradeStep) bool { return s.ID == m.ID }) {
 			d.stop(m.Name + " joined the cluster during the upgrade")
 		}
 	}
@@ -163,12 +164,14 @@ func (d *upgradeDriver) advance(ctx context.Context) error {
 // awaitsNodes reports whether the next switch must wait for a node that does not respond, because restarting
 // another one could lose the quorum. After the timeout, it stops the upgrade.
 func (d *upgradeDriver) awaitsNodes(ctx context.Context) bool {
-	next := slices.IndexFunc(d.Members, func(s api.UpgradeStep) bool { return s.State == api.MemberPrepared || s.State == api.MemberTested })
+	next := slices.IndexFunc(d.Members, func(s upgradeapi.UpgradeStep) bool {
+		return s.State == upgradeapi.MemberPrepared || s.State == upgradeapi.MemberTested
+	})
 	if next < 0 || d.Error != "" || d.Committed || slices.ContainsFunc(d.Members, isBusy) {
 		return false
 	}
 	silent := silentNodes(d.cfg.Topology(ctx))
-	last := slices.MaxFunc(d.Members, func(a, b api.UpgradeStep) int { return a.Since.Compare(b.Since) })
+	last := slices.MaxFunc(d.Members, func(a, b upgradeapi.UpgradeStep) int { return a.Since.Compare(b.Since) })
 	if silent != "" && d.timedOut(last.Since) {
 		d.stop(silent)
 		return false
@@ -178,8 +181,8 @@ func (d *upgradeDriver) awaitsNodes(ctx context.Context) bool {
 }
 
 // silentNodes describes the nodes that do not respond; "" if all do.
-func silentNodes(t api.Topology) string {
-	return describeMatching(t.Nodes, func(n api.Node) bool { return !answers(n) }, "does not respond")
+func silentNodes(t nodeapi.Topology) string {
+	return describeMatching(t.Nodes, func(n nodeapi.Node) bool { return !answers(n) }, "does not respond")
 }
 
 func (d *upgradeDriver) timeout() time.Duration { return time.Duration(d.TimeoutSeconds) * time.Second }
@@ -189,7 +192,7 @@ func (d *upgradeDriver) timedOut(since time.Time) bool {
 	return min(time.Since(since), time.Since(d.watching)) > d.timeout()
 }
 
-func setState(s *api.UpgradeStep, state string) {
+func setState(s *upgradeapi.UpgradeStep, state string) {
 	s.State, s.Since, s.Waiting = state, time.Now().UTC(), ""
 	if s.Error == "" {
 		s.Work = nil
@@ -197,7 +200,7 @@ func setState(s *api.UpgradeStep, state string) {
 }
 
 // observe updates a member's step from its report.
-func (d *upgradeDriver) observe(s *api.UpgradeStep, r report) {
+func (d *upgradeDriver) observe(s *upgradeapi.UpgradeStep, r report) {
 	s.Version = cmp.Or(r.Version, s.Version)
 	if r.Upgrade != d.ID {
 		r = report{}
@@ -207,14 +210,14 @@ func (d *upgradeDriver) observe(s *api.UpgradeStep, r report) {
 	}
 	observeWork(s, r)
 	switch {
-	case r.Error != "" && s.Error == "" && s.State != api.MemberReverting:
+	case r.Error != "" && s.Error == "" && s.State != upgradeapi.MemberReverting:
 		d.fail(s, r.Error)
 		if r.Output != "" {
 			d.Outputs = append(d.Outputs, failureOutput{Member: s.Name, Error: r.Error, Output: r.Output})
 		}
 	case !isBusy(*s):
 	case r.Done == s.State:
-		if s.State == api.MemberPreparing {
+		if s.State == upgradeapi.MemberPreparing {
 			d.prepared(s, r)
 		}
 		setState(s, stateAfter(r.Done))
@@ -226,7 +229,7 @@ func (d *upgradeDriver) observe(s *api.UpgradeStep, r report) {
 }
 
 // prepared notes what a member has found out about its binary.
-func (d *upgradeDriver) prepared(s *api.UpgradeStep, r report) {
+func (d *upgradeDriver) prepared(s *upgradeapi.UpgradeStep, r report) {
 	if d.To = cmp.Or(d.To, r.To); d.To != r.To {
 		d.stop(fmt.Sprintf("the binaries have different versions: %s, and %s for %s", d.To, r.To, s.Platform))
 	}
@@ -234,18 +237,18 @@ func (d *upgradeDriver) prepared(s *api.UpgradeStep, r report) {
 }
 
 // fail records a member's failure and stops the upgrade.
-func (d *upgradeDriver) fail(s *api.UpgradeStep, why string) {
-	reverting := s.State == api.MemberReverting
+func (d *upgradeDriver) fail(s *upgradeapi.UpgradeStep, why string) {
+	reverting := s.State == upgradeapi.MemberReverting
 	s.Error = why
 	d.stop(s.Name + ": " + why)
 	switch {
 	case reverting:
 		d.Error += "; " + s.Name + " has not rolled back"
-		setState(s, api.MemberFailed)
-	case d.State == api.ClusterUpgradeRollingBack:
-		setState(s, api.MemberReverting)
+		setState(s, upgradeapi.MemberFailed)
+	case d.State == upgradeapi.ClusterUpgradeRollingBack:
+		setState(s, upgradeapi.MemberReverting)
 	default:
-		setState(s, api.MemberFailed)
+		setState(s, upgradeapi.MemberFailed)
 	}
 }
 
@@ -253,16 +256,16 @@ func (d *upgradeDriver) fail(s *api.UpgradeStep, why string) {
 // are switching.
 func (d *upgradeDriver) stop(why string) {
 	d.Error = cmp.Or(d.Error, why)
-	if d.State != api.ClusterUpgradeSwitching {
+	if d.State != upgradeapi.ClusterUpgradeSwitching {
 		return
 	}
-	d.State = api.ClusterUpgradeRollingBack
+	d.State = upgradeapi.ClusterUpgradeRollingBack
 	for i := range d.Members {
 		switch s := &d.Members[i]; s.State {
-		case api.MemberSwitching, api.MemberTesting: // it may be unhealthy, so it is first
-			setState(s, api.MemberReverting)
-		case api.MemberConfirming, api.MemberConfirmed:
-			setState(s, api.MemberSwitched)
+		case upgradeapi.MemberSwitching, upgradeapi.MemberTesting: // it may be unhealthy, so it is first
+			setState(s, upgradeapi.MemberReverting)
+		case upgradeapi.MemberConfirming, upgradeapi.MemberConfirmed:
+			setState(s, upgradeapi.MemberSwitched)
 		}
 	}
 }
@@ -270,24 +273,24 @@ func (d *upgradeDriver) stop(why string) {
 // instruct gives the next instructions, or ends the upgrade.
 func (d *upgradeDriver) instruct() {
 	switch {
-	case d.State == api.ClusterUpgradePreparing && d.Error != "":
-		d.end(api.ClusterUpgradeRejected)
+	case d.State == upgradeapi.ClusterUpgradePreparing && d.Error != "":
+		d.end(upgradeapi.ClusterUpgradeRejected)
 	case slices.ContainsFunc(d.Members, isBusy):
-	case d.State == api.ClusterUpgradeRollingBack:
+	case d.State == upgradeapi.ClusterUpgradeRollingBack:
 		d.rollBack()
 	case d.Error != "":
-		d.end(api.ClusterUpgradeFailed)
+		d.end(upgradeapi.ClusterUpgradeFailed)
 	default:
 		for _, next := range stages(d.Migrates) {
 			if d.start(next) {
-				d.State, d.Committed = api.ClusterUpgradeSwitching, next.instruction == api.MemberFinishing
+				d.State, d.Committed = upgradeapi.ClusterUpgradeSwitching, next.instruction == upgradeapi.MemberFinishing
 				if d.Committed {
-					d.State = api.ClusterUpgradeFinishing
+					d.State = upgradeapi.ClusterUpgradeFinishing
 				}
 				return
 			}
 		}
-		d.end(api.ClusterUpgradeDone)
+		d.end(upgradeapi.ClusterUpgradeDone)
 	}
 }
 
@@ -305,18 +308,18 @@ func (d *upgradeDriver) start(next stage) (started bool) {
 // rollBack instructs the next member to revert, or ends the upgrade.
 func (d *upgradeDriver) rollBack() {
 	switch {
-	case d.start(stage{from: api.MemberSwitched, instruction: api.MemberReverting}):
-	case slices.ContainsFunc(d.Members, func(s api.UpgradeStep) bool { return s.State == api.MemberFailed }):
-		d.end(api.ClusterUpgradeFailed)
+	case d.start(stage{from: upgradeapi.MemberSwitched, instruction: upgradeapi.MemberReverting}):
+	case slices.ContainsFunc(d.Members, func(s upgradeapi.UpgradeStep) bool { return s.State == upgradeapi.MemberFailed }):
+		d.end(upgradeapi.ClusterUpgradeFailed)
 	default:
-		d.end(api.ClusterUpgradeRolledBack)
+		d.end(upgradeapi.ClusterUpgradeRolledBack)
 	}
 }
 
 func (d *upgradeDriver) end(state string) {
 	for i := range d.Members {
-		if s := &d.Members[i]; slices.Contains([]string{api.MemberPreparing, api.MemberPrepared, api.MemberTested}, s.State) {
-			setState(s, api.MemberSkipped)
+		if s := &d.Members[i]; slices.Contains([]string{upgradeapi.MemberPreparing, upgradeapi.MemberPrepared, upgradeapi.MemberTested}, s.State) {
+			setState(s, upgradeapi.MemberSkipped)
 		}
 	}
 	now := time.Now().UTC()

@@ -13,10 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/binstore"
 	"signalbox.internal/node/internal/platform/binstore/binstoretest"
 	"signalbox.internal/node/internal/runtime/drain"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 )
@@ -191,9 +193,9 @@ func (m *simMember) Binary() string { return locked(m.simCluster, func() string 
 func (m *simMember) Switchable() error   { return nil }
 func (m *simMember) SwitchError() string { return "" }
 
-func (m *simMember) Inspect(_ context.Context, file string) (api.Upgrade, error) {
+func (m *simMember) Inspect(_ context.Context, file string) (upgradeapi.Upgrade, error) {
 	traits := traitsOf(file)
-	found := api.Upgrade{To: traits[0]}
+	found := upgradeapi.Upgrade{To: traits[0]}
 	if m.has(traits, "migrates") {
 		found.Migrations = []string{"later"}
 	}
@@ -217,9 +219,9 @@ func (m *simMember) fetch(_ context.Context, hash string, receive func(io.Reader
 	return errNoBinary
 }
 
-func (c *simCluster) topology(context.Context) (t api.Topology) {
+func (c *simCluster) topology(context.Context) (t nodeapi.Topology) {
 	for _, m := range c.members {
-		n := api.Node{Name: m.name, Started: time.Now()}
+		n := nodeapi.Node{Name: m.name, Started: time.Now()}
 		if !m.isWitness() {
 			if locked(c, func() bool { return m.dead }) {
 				n.Started = time.Time{}
@@ -294,7 +296,7 @@ func (m *simMember) ReleaseLease(ctx context.Context, l odb.Lease) error {
 }
 
 // upload uploads a simulated binary to node a.
-func (c *simCluster) upload(platform, text string) (api.UpgradeBinary, error) {
+func (c *simCluster) upload(platform, text string) (base.UpgradeBinary, error) {
 	content := binstoretest.Executable(platform, text)
 	return c.member("a").api().Upload(c.t.Context(), bytes.NewReader(content), -1, c.signer.Sign(content))
 }
@@ -304,7 +306,7 @@ func (c *simCluster) begin(text string) {
 	c.t.Helper()
 	b, err := c.upload(binstore.Platform, text)
 	if err == nil {
-		_, err = c.member("a").api().Begin(c.t.Context(), api.BeginClusterUpgrade{Binaries: []string{b.SHA256}, TimeoutSeconds: int64(stepTimeout.Seconds())}, "ada")
+		_, err = c.member("a").api().Begin(c.t.Context(), upgradeapi.BeginClusterUpgrade{Binaries: []string{b.SHA256}, TimeoutSeconds: int64(stepTimeout.Seconds())}, "ada")
 	}
 	if err != nil {
 		c.t.Fatal(err)
@@ -312,7 +314,7 @@ func (c *simCluster) begin(text string) {
 }
 
 // await returns the upgrade's state once a condition holds.
-func (c *simCluster) await(holds func(api.ClusterUpgrade) bool) api.ClusterUpgrade {
+func (c *simCluster) await(holds func(upgradeapi.ClusterUpgrade) bool) upgradeapi.ClusterUpgrade {
 	c.t.Helper()
 	var u upgradeState
 	var head odb.Mark
@@ -334,13 +336,15 @@ func (c *simCluster) await(holds func(api.ClusterUpgrade) bool) api.ClusterUpgra
 
 func (c *simCluster) awaitStep(name, state string) {
 	c.t.Helper()
-	c.await(func(u api.ClusterUpgrade) bool { return upgradeState{ClusterUpgrade: u}.instruction(name) == state })
+	c.await(func(u upgradeapi.ClusterUpgrade) bool {
+		return upgradeState{ClusterUpgrade: u}.instruction(name) == state
+	})
 }
 
 // expectEnd waits for the end of the upgrade, and checks it and the version of each running member.
 func (c *simCluster) expectEnd(state, reason, version string) {
 	c.t.Helper()
-	if u := c.await(api.ClusterUpgrade.Over); u.State != state || !strings.Contains(u.Error, reason) {
+	if u := c.await(upgradeapi.ClusterUpgrade.Over); u.State != state || !strings.Contains(u.Error, reason) {
 		c.t.Errorf("the upgrade is %s (%s), want %s (%s)", u.State, u.Error, state, reason)
 	}
 	for _, m := range c.members {

@@ -11,8 +11,10 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/binstore"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 )
@@ -28,7 +30,7 @@ type UpgradesConfig struct {
 	Node      string  // its name
 	Member    *Member // of this node
 	Store     UpgradeStore
-	Topology  func(context.Context) api.Topology
+	Topology  func(context.Context) nodeapi.Topology
 	Witnesses func() ([]replica.Witness, error) // a Conflict means that the ODB is not replicated
 	// Audit records an upgrade that this node has ended.
 	Audit func(action, outcome, subject, detail string)
@@ -72,20 +74,20 @@ func (u *Upgrades) wakeUp() {
 }
 
 // State returns the progress of the latest upgrade.
-func (u *Upgrades) State(ctx context.Context) (api.ClusterUpgrade, error) {
+func (u *Upgrades) State(ctx context.Context) (upgradeapi.ClusterUpgrade, error) {
 	state, _, err := loadUpgrade(ctx, u.cfg.Store)
 	return state.ClusterUpgrade, err
 }
 
 // StateWithOutput is [Upgrades.State] with the output of failed binaries, which can contain log lines.
-func (u *Upgrades) StateWithOutput(ctx context.Context) (api.ClusterUpgrade, error) {
+func (u *Upgrades) StateWithOutput(ctx context.Context) (upgradeapi.ClusterUpgrade, error) {
 	state, _, err := loadUpgrade(ctx, u.cfg.Store)
 	return state.withOutput(), err
 }
 
 // Members lists the witnesses and nodes in upgrade order. This node is last, so that it can
 // coordinate for as long as possible.
-func (u *Upgrades) Members(ctx context.Context) ([]api.UpgradeMember, error) {
+func (u *Upgrades) Members(ctx context.Context) ([]upgradeapi.UpgradeMember, error) {
 	nodes, err := u.cfg.Store.ListMembers(ctx)
 	if err != nil {
 		return nil, err
@@ -94,12 +96,12 @@ func (u *Upgrades) Members(ctx context.Context) ([]api.UpgradeMember, error) {
 	if err != nil && odb.KindOf(err) != odb.Conflict {
 		return nil, err
 	}
-	var all, self []api.UpgradeMember
+	var all, self []upgradeapi.UpgradeMember
 	for _, w := range witnesses {
-		all = append(all, api.UpgradeMember{Name: w.Name, ID: w.ID, Witness: true})
+		all = append(all, upgradeapi.UpgradeMember{Name: w.Name, ID: w.ID, Witness: true})
 	}
 	for _, n := range nodes {
-		m := api.UpgradeMember{Name: n.Name, ID: n.ID, Version: n.Version}
+		m := upgradeapi.UpgradeMember{Name: n.Name, ID: n.ID, Version: n.Version}
 		if n.ID == u.cfg.Member.cfg.ID {
 			self = append(self, m)
 		} else if n.Removed.IsZero() {
@@ -116,7 +118,7 @@ func (u *Upgrades) Members(ctx context.Context) ([]api.UpgradeMember, error) {
 }
 
 // describe completes a member from its report.
-func (u *Upgrades) describe(ctx context.Context, m *api.UpgradeMember) (err error) {
+func (u *Upgrades) describe(ctx context.Context, m *upgradeapi.UpgradeMember) (err error) {
 	var r report
 	if m.ID == u.cfg.Member.cfg.ID {
 		r = u.cfg.Member.describe()
@@ -132,34 +134,34 @@ func (u *Upgrades) describe(ctx context.Context, m *api.UpgradeMember) (err erro
 
 // Upload verifies and stores a binary. size is negative if it is unknown. A binary for this node's
 // platform is also checked against this node; the other members check theirs before any switches.
-func (u *Upgrades) Upload(ctx context.Context, binary io.Reader, size int64, signature string) (api.UpgradeBinary, error) {
+func (u *Upgrades) Upload(ctx context.Context, binary io.Reader, size int64, signature string) (base.UpgradeBinary, error) {
 	const op = "upload binary"
 	member := u.cfg.Member
 	if why := member.describe().Obstacle; why != "" {
-		return api.UpgradeBinary{}, odb.Errorf(odb.Conflict, op, "", "%s cannot be upgraded remotely: %s", u.cfg.Node, why)
+		return base.UpgradeBinary{}, odb.Errorf(odb.Conflict, op, "", "%s cannot be upgraded remotely: %s", u.cfg.Node, why)
 	}
 	if err := u.requireIdle(ctx, op); err != nil {
-		return api.UpgradeBinary{}, err
+		return base.UpgradeBinary{}, err
 	}
 	members, err := u.Members(ctx)
 	if err != nil {
-		return api.UpgradeBinary{}, err
+		return base.UpgradeBinary{}, err
 	}
 	b, err := member.cfg.Binaries.Receive(binary, size, signature)
 	if err != nil {
 		return b, err
 	}
 	if b.Platform == binstore.Platform {
-		var found api.Upgrade
+		var found upgradeapi.Upgrade
 		if found, err = member.inspect(ctx, b.SHA256); err != nil {
 			err = odb.Errorf(odb.Invalid, op, "", "%w", err)
 		}
 		b.Version = found.To
-	} else if !slices.ContainsFunc(members, func(m api.UpgradeMember) bool { return m.Platform == b.Platform }) {
+	} else if !slices.ContainsFunc(members, func(m upgradeapi.UpgradeMember) bool { return m.Platform == b.Platform }) {
 		err = odb.Errorf(odb.Invalid, op, "", "the binary is built for %s, which no member uses; %s runs on %s", b.Platform, u.cfg.Node, binstore.Platform)
 	}
 	if err != nil {
-		member.cfg.Binaries.Prune(func(stored api.UpgradeBinary) bool { return stored.SHA256 == b.SHA256 })
+		member.cfg.Binaries.Prune(func(stored base.UpgradeBinary) bool { return stored.SHA256 == b.SHA256 })
 	}
 	return b, err
 }
@@ -177,19 +179,19 @@ const beginOp = "start upgrade"
 
 // Begin starts an upgrade to binaries that were uploaded to this node. in.TimeoutSeconds must be
 // set. It returns a Conflict if a member cannot take part.
-func (u *Upgrades) Begin(ctx context.Context, in api.BeginClusterUpgrade, by string) (api.ClusterUpgrade, error) {
-	next := upgradeState{ClusterUpgrade: api.ClusterUpgrade{
-		ID: odb.NewID(), State: api.ClusterUpgradePreparing, By: by, Begun: time.Now().UTC(), TimeoutSeconds: in.TimeoutSeconds, Driver: u.cfg.Node,
+func (u *Upgrades) Begin(ctx context.Context, in upgradeapi.BeginClusterUpgrade, by string) (upgradeapi.ClusterUpgrade, error) {
+	next := upgradeState{ClusterUpgrade: upgradeapi.ClusterUpgrade{
+		ID: odb.NewID(), State: upgradeapi.ClusterUpgradePreparing, By: by, Begun: time.Now().UTC(), TimeoutSeconds: in.TimeoutSeconds, Driver: u.cfg.Node,
 		Interrupt: in.Interrupt,
 	}}
 	lease, err := awaitLease(ctx, u.cfg.Store, u.cfg.Node, func() error { return u.requireIdle(ctx, beginOp) })
 	if err != nil {
-		return api.ClusterUpgrade{}, err
+		return upgradeapi.ClusterUpgrade{}, err
 	}
 	defer u.wakeUp()
 	defer lease.release(ctx, u.cfg.Log)
 	if err := u.requireIdle(ctx, beginOp); err != nil {
-		return api.ClusterUpgrade{}, err
+		return upgradeapi.ClusterUpgrade{}, err
 	}
 	last, _, err := loadUpgrade(ctx, u.cfg.Store)
 	if err == nil {
@@ -200,7 +202,7 @@ func (u *Upgrades) Begin(ctx context.Context, in api.BeginClusterUpgrade, by str
 		err = lease.hold(ctx, 0)
 	}
 	if err != nil {
-		return api.ClusterUpgrade{}, err
+		return upgradeapi.ClusterUpgrade{}, err
 	}
 	return next.ClusterUpgrade, upgradeRecord.save(lease.fenced(ctx), u.cfg.Store, next)
 }
@@ -232,8 +234,8 @@ func (u *Upgrades) plan(ctx context.Context, next *upgradeState, hashes []string
 		if m.Obstacle != "" {
 			obstacles = append(obstacles, m.Name+": "+m.Obstacle)
 		}
-		next.Members = append(next.Members, api.UpgradeStep{
-			Name: m.Name, ID: m.ID, Witness: m.Witness, Platform: m.Platform, From: m.Version, Version: m.Version, State: api.MemberPreparing, Since: next.Begun,
+		next.Members = append(next.Members, upgradeapi.UpgradeStep{
+			Name: m.Name, ID: m.ID, Witness: m.Witness, Platform: m.Platform, From: m.Version, Version: m.Version, State: upgradeapi.MemberPreparing, Since: next.Begun,
 		})
 	}
 	if len(obstacles) > 0 {
@@ -244,7 +246,7 @@ func (u *Upgrades) plan(ctx context.Context, next *upgradeState, hashes []string
 
 // Abort asks the coordinator to roll the upgrade back. It returns a Conflict if none is in progress
 // or if it is already committed.
-func (u *Upgrades) Abort(ctx context.Context, by string) (api.ClusterUpgrade, error) {
+func (u *Upgrades) Abort(ctx context.Context, by string) (upgradeapi.ClusterUpgrade, error) {
 	const op = "abort upgrade"
 	now, err := u.State(ctx)
 	switch {

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/binstore"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 )
 
@@ -37,7 +37,7 @@ func expectError(t *testing.T, err error, want string) {
 func TestUpgradeSwitchesOneMemberAtATime(t *testing.T) {
 	simulate(t, func(t *testing.T, c *simCluster) {
 		c.begin("2.0.0")
-		c.await(func(u api.ClusterUpgrade) bool {
+		c.await(func(u upgradeapi.ClusterUpgrade) bool {
 			if !u.Committed && c.history("announces") != "" {
 				t.Fatalf("before the commit: %s", c.history("announces"))
 			}
@@ -45,7 +45,7 @@ func TestUpgradeSwitchesOneMemberAtATime(t *testing.T) {
 		})
 		_, err := c.member("b").api().Abort(t.Context(), "ada")
 		expectError(t, err, "can no longer be rolled back")
-		c.expectEnd(api.ClusterUpgradeDone, "", "2.0.0")
+		c.expectEnd(upgradeapi.ClusterUpgradeDone, "", "2.0.0")
 		expectText(t, c.history("serves", "on trial"), "w serves 2.0.0, b serves 2.0.0, c serves 2.0.0, a serves 2.0.0")
 		synctest.Wait()
 		if !strings.Contains(c.history("announces"), "w announces") || !slices.Equal(c.audit, []string{odb.AuditDone}) {
@@ -53,9 +53,9 @@ func TestUpgradeSwitchesOneMemberAtATime(t *testing.T) {
 		}
 
 		c.begin("3.0.0 crashes@c") // the previous binary is now a stored one
-		c.expectEnd(api.ClusterUpgradeRolledBack, "c: version 3.0.0 failed to start 3 times", "2.0.0")
+		c.expectEnd(upgradeapi.ClusterUpgradeRolledBack, "c: version 3.0.0 failed to start 3 times", "2.0.0")
 		c.begin("2.0.0") // the members already run it
-		c.expectEnd(api.ClusterUpgradeDone, "", "2.0.0")
+		c.expectEnd(upgradeapi.ClusterUpgradeDone, "", "2.0.0")
 	})
 }
 
@@ -70,7 +70,7 @@ func TestUpgradeRollsBack(t *testing.T) {
 		t.Run(binary, func(t *testing.T) {
 			simulate(t, func(t *testing.T, c *simCluster) {
 				c.begin(binary)
-				c.expectEnd(api.ClusterUpgradeRolledBack, reason, oldVersion)
+				c.expectEnd(upgradeapi.ClusterUpgradeRolledBack, reason, oldVersion)
 				expectText(t, c.history("announces", "migrates"), "")
 				if !strings.Contains(c.history("2.0.0"), "b ") {
 					t.Error("no member had switched")
@@ -83,7 +83,7 @@ func TestUpgradeRollsBack(t *testing.T) {
 func TestMigrationWaitsForTheLastMember(t *testing.T) {
 	simulate(t, func(t *testing.T, c *simCluster) {
 		c.begin("2.0.0 migrates")
-		c.expectEnd(api.ClusterUpgradeDone, "", "2.0.0")
+		c.expectEnd(upgradeapi.ClusterUpgradeDone, "", "2.0.0")
 		expectText(t, c.history("tests", "migrates"), "b tests 2.0.0, c tests 2.0.0, a tests 2.0.0, w migrates, b migrates, c migrates, a migrates")
 	})
 }
@@ -96,18 +96,18 @@ func TestRejectionBeforeAnySwitch(t *testing.T) {
 		_, err = c.upload("linux/riscv64", "2.0.0")
 		expectError(t, err, "built for linux/riscv64, which no member uses")
 		c.begin("2.0.0 unfit@c")
-		c.expectEnd(api.ClusterUpgradeRejected, "c: it rejects the settings", oldVersion)
+		c.expectEnd(upgradeapi.ClusterUpgradeRejected, "c: it rejects the settings", oldVersion)
 
 		c.member("w").kill()
 		c.begin("2.0.0")
-		c.expectEnd(api.ClusterUpgradeRejected, "w: timed out after 1m0s while preparing", oldVersion)
+		c.expectEnd(upgradeapi.ClusterUpgradeRejected, "w: timed out after 1m0s while preparing", oldVersion)
 
 		c.member("b").kill()
 		if err := writeReport(t.Context(), c.member("a"), "w", report{Platform: "linux/riscv64"}); err != nil {
 			t.Fatal(err)
 		}
 		b, _ := c.upload(binstore.Platform, "2.0.0")
-		_, err = c.member("a").api().Begin(t.Context(), api.BeginClusterUpgrade{Binaries: []string{b.SHA256}, TimeoutSeconds: int64(stepTimeout.Seconds())}, "ada")
+		_, err = c.member("a").api().Begin(t.Context(), upgradeapi.BeginClusterUpgrade{Binaries: []string{b.SHA256}, TimeoutSeconds: int64(stepTimeout.Seconds())}, "ada")
 		expectError(t, err, "b does not respond; w: it needs a binary for linux/riscv64")
 		expectText(t, c.history("serves"), "")
 	})
@@ -116,26 +116,26 @@ func TestRejectionBeforeAnySwitch(t *testing.T) {
 func TestAbortedUpgrade(t *testing.T) {
 	simulate(t, func(t *testing.T, c *simCluster) {
 		c.begin("2.0.0")
-		c.awaitStep("b", api.MemberSwitched)
+		c.awaitStep("b", upgradeapi.MemberSwitched)
 		_, err := c.upload(binstore.Platform, "3.0.0")
 		expectError(t, err, "a cluster upgrade is in progress")
 		expectError(t, New(Config{Store: c.member("a")}).requireIdle(t.Context()), "a cluster upgrade is in progress")
 		if _, err := c.member("b").api().Abort(t.Context(), "bob"); err != nil {
 			t.Fatal(err)
 		}
-		c.expectEnd(api.ClusterUpgradeRolledBack, "aborted by bob", oldVersion)
+		c.expectEnd(upgradeapi.ClusterUpgradeRolledBack, "aborted by bob", oldVersion)
 	})
 }
 
 func TestUpgradeSurvivesItsCoordinator(t *testing.T) {
 	simulate(t, func(t *testing.T, c *simCluster) {
 		c.begin("2.0.0")
-		c.awaitStep("w", api.MemberSwitching)
-		lost := c.member(c.await(func(api.ClusterUpgrade) bool { return true }).Driver)
+		c.awaitStep("w", upgradeapi.MemberSwitching)
+		lost := c.member(c.await(func(upgradeapi.ClusterUpgrade) bool { return true }).Driver)
 		lost.kill()
-		c.await(func(u api.ClusterUpgrade) bool { return u.Driver != lost.name })
+		c.await(func(u upgradeapi.ClusterUpgrade) bool { return u.Driver != lost.name })
 		lost.start()
-		c.expectEnd(api.ClusterUpgradeDone, "", "2.0.0")
+		c.expectEnd(upgradeapi.ClusterUpgradeDone, "", "2.0.0")
 	})
 }
 
@@ -143,10 +143,10 @@ func TestMemberThatDiesAfterItsSwitch(t *testing.T) {
 	testkit.Sequential(t)
 	simulate(t, func(t *testing.T, c *simCluster) {
 		c.begin("2.0.0")
-		c.awaitStep("b", api.MemberSwitched)
+		c.awaitStep("b", upgradeapi.MemberSwitched)
 		b := c.member("b")
 		b.kill()
-		c.expectEnd(api.ClusterUpgradeFailed, "b has not rolled back", oldVersion)
+		c.expectEnd(upgradeapi.ClusterUpgradeFailed, "b has not rolled back", oldVersion)
 		b.start()
 		<-time.After(stepTimeout) // simulated time
 		expectText(t, b.running()[0], oldVersion)
@@ -157,14 +157,14 @@ func TestNoSwitchWhileANodeIsDown(t *testing.T) {
 	testkit.Sequential(t)
 	simulate(t, func(t *testing.T, c *simCluster) {
 		c.begin("2.0.0")
-		c.awaitStep("b", api.MemberSwitched)
+		c.awaitStep("b", upgradeapi.MemberSwitched)
 		c.member("b").kill()
-		c.awaitStep("c", api.MemberSwitched)
+		c.awaitStep("c", upgradeapi.MemberSwitched)
 		<-time.After(stepTimeout / 2) // simulated time
 		expectText(t, c.member("a").running()[0], oldVersion)
-		expectText(t, c.await(func(api.ClusterUpgrade) bool { return true }).Members[3].Waiting, "b does not respond")
+		expectText(t, c.await(func(upgradeapi.ClusterUpgrade) bool { return true }).Members[3].Waiting, "b does not respond")
 		c.member("b").start()
-		c.expectEnd(api.ClusterUpgradeDone, "", "2.0.0")
+		c.expectEnd(upgradeapi.ClusterUpgradeDone, "", "2.0.0")
 	})
 }
 
@@ -172,14 +172,14 @@ func TestMemberThatMissesTheCommit(t *testing.T) {
 	testkit.Sequential(t)
 	simulate(t, func(t *testing.T, c *simCluster) {
 		c.begin("2.0.0")
-		c.awaitStep("a", api.MemberConfirming)
+		c.awaitStep("a", upgradeapi.MemberConfirming)
 		w := c.member("w")
-		c.await(func(api.ClusterUpgrade) bool {
+		c.await(func(upgradeapi.ClusterUpgrade) bool {
 			r, _ := readReport(t.Context(), w, "w")
-			return r.Done == api.MemberConfirming
+			return r.Done == upgradeapi.MemberConfirming
 		})
 		w.kill()
-		c.expectEnd(api.ClusterUpgradeFailed, "w: timed out after 1m0s while finishing", "2.0.0")
+		c.expectEnd(upgradeapi.ClusterUpgradeFailed, "w: timed out after 1m0s while finishing", "2.0.0")
 		w.start()
 		<-time.After(stepTimeout) // simulated time
 		if state, _ := w.binaries.State(); state.Current.Version != "2.0.0" || state.Starts != 0 {
@@ -191,7 +191,7 @@ func TestMemberThatMissesTheCommit(t *testing.T) {
 func TestForgottenUpgradeRollsBack(t *testing.T) {
 	simulate(t, func(t *testing.T, c *simCluster) {
 		c.begin("2.0.0")
-		c.awaitStep("b", api.MemberSwitched)
+		c.awaitStep("b", upgradeapi.MemberSwitched)
 		for _, m := range c.members {
 			m.kill()
 		}
@@ -199,6 +199,6 @@ func TestForgottenUpgradeRollsBack(t *testing.T) {
 		for _, m := range c.members {
 			m.start()
 		}
-		c.expectEnd(api.ClusterUpgradeRolledBack, "no node has continued", oldVersion)
+		c.expectEnd(upgradeapi.ClusterUpgradeRolledBack, "no node has continued", oldVersion)
 	})
 }

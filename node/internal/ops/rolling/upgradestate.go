@@ -8,9 +8,9 @@ import (
 	"time"
 	"unicode"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -18,7 +18,7 @@ import (
 // upgradeState is the coordinator's record of the latest upgrade. Members read their instructions
 // from it. Two releases share it during an upgrade, so fields can only be added.
 type upgradeState struct {
-	api.ClusterUpgrade
+	upgradeapi.ClusterUpgrade
 	// EarlierCommit is the ID of the last committed upgrade before this one, for a member that
 	// missed its end.
 	EarlierCommit string `json:"earlier_commit,omitempty"`
@@ -34,11 +34,11 @@ type failureOutput struct {
 }
 
 // withOutput returns the upgrade with each output appended to its error.
-func (u upgradeState) withOutput() api.ClusterUpgrade {
+func (u upgradeState) withOutput() upgradeapi.ClusterUpgrade {
 	all := u.ClusterUpgrade
 	all.Members = slices.Clone(all.Members)
 	for _, o := range u.Outputs {
-		if i := slices.IndexFunc(all.Members, func(s api.UpgradeStep) bool { return s.Name == o.Member && s.Error == o.Error }); i >= 0 {
+		if i := slices.IndexFunc(all.Members, func(s upgradeapi.UpgradeStep) bool { return s.Name == o.Member && s.Error == o.Error }); i >= 0 {
 			all.Members[i].Error += o.Output
 		}
 		reason := o.Member + ": " + o.Error
@@ -50,7 +50,7 @@ func (u upgradeState) withOutput() api.ClusterUpgrade {
 }
 
 func loadUpgrade(ctx context.Context, marks odb.Marks) (upgradeState, time.Time, error) {
-	u := upgradeState{ClusterUpgrade: api.ClusterUpgrade{State: api.ClusterUpgradeNone, Binaries: []api.UpgradeBinary{}, Members: []api.UpgradeStep{}}}
+	u := upgradeState{ClusterUpgrade: upgradeapi.ClusterUpgrade{State: upgradeapi.ClusterUpgradeNone, Binaries: []base.UpgradeBinary{}, Members: []upgradeapi.UpgradeStep{}}}
 	at, err := upgradeRecord.load(ctx, marks, &u)
 	return u, at, err
 }
@@ -65,17 +65,17 @@ func (u upgradeState) lastCommit() string {
 
 // instruction returns the state of a member while the upgrade is in progress, or "".
 func (u upgradeState) instruction(id string) string {
-	i := slices.IndexFunc(u.Members, func(s api.UpgradeStep) bool { return s.ID == id })
+	i := slices.IndexFunc(u.Members, func(s upgradeapi.UpgradeStep) bool { return s.ID == id })
 	if i < 0 || u.Over() {
 		return ""
 	}
 	return u.Members[i].State
 }
 
-func (u upgradeState) binaryFor(platform string) (api.UpgradeBinary, bool) {
-	i := slices.IndexFunc(u.Binaries, func(b api.UpgradeBinary) bool { return b.Platform == platform })
+func (u upgradeState) binaryFor(platform string) (base.UpgradeBinary, bool) {
+	i := slices.IndexFunc(u.Binaries, func(b base.UpgradeBinary) bool { return b.Platform == platform })
 	if i < 0 {
-		return api.UpgradeBinary{}, false
+		return base.UpgradeBinary{}, false
 	}
 	return u.Binaries[i], true
 }

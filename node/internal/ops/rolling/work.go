@@ -5,15 +5,17 @@ import (
 	"fmt"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/restartapi"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 // maxStoredItems limits the named work in a step or a report, which must fit into a mark.
 const maxStoredItems = 3
 
 // isIdle reports whether a drained node may restart.
-func (d *driver) isIdle(n api.Node) bool {
+func (d *driver) isIdle(n nodeapi.Node) bool {
 	finished := d.now.Interrupt || n.Work == nil || n.Work.Count == 0
 	return answers(n) && !n.Ready && n.InFlight == 0 && finished
 }
@@ -27,7 +29,7 @@ func (d *driver) restartLimit() time.Duration {
 }
 
 // stillBusy says why a node was not restarted.
-func (d *driver) stillBusy(n api.Node) string {
+func (d *driver) stillBusy(n nodeapi.Node) string {
 	if d.now.Interrupt || n.Work == nil || n.Work.Count == 0 {
 		return fmt.Sprintf("it still had %d requests in flight after %s; it was not restarted", n.InFlight, d.wait())
 	}
@@ -35,7 +37,7 @@ func (d *driver) stillBusy(n api.Node) string {
 }
 
 // drainForHandover waits for the work of a single node, which stays in rotation.
-func (d *driver) drainForHandover(ctx context.Context, s *api.RestartStep, seen api.Node) error {
+func (d *driver) drainForHandover(ctx context.Context, s *restartapi.RestartStep, seen nodeapi.Node) error {
 	if d.workHold == nil {
 		d.workHold = d.cfg.Work.Hold()
 	}
@@ -43,7 +45,7 @@ func (d *driver) drainForHandover(ctx context.Context, s *api.RestartStep, seen 
 	switch {
 	case seen.Work.Count == 0:
 		s.Revision = seen.Revision
-		enter(s, api.StepRestarting)
+		enter(s, restartapi.StepRestarting)
 	case d.late(s):
 		s.Work = seen.Work
 		return d.fail(ctx, s, d.stillBusy(seen))
@@ -81,7 +83,7 @@ func forcedSwitchAfter(u upgradeState) time.Duration {
 // awaitWorkBeforeReturn is awaitWork for a rollback. An unhealthy binary does not wait.
 func (m *Member) awaitWorkBeforeReturn(u upgradeState) bool {
 	healthy := m.state.Attempt.Error == "" && m.problem == ""
-	return !healthy || u.instruction(m.cfg.ID) != api.MemberReverting || m.awaitWork(u, forcedSwitchAfter(u))
+	return !healthy || u.instruction(m.cfg.ID) != upgradeapi.MemberReverting || m.awaitWork(u, forcedSwitchAfter(u))
 }
 
 // endWait ends a poll. It returns the work that the member is waiting for, and lets the node start work again
@@ -97,7 +99,7 @@ func (m *Member) endWait() (awaited *base.RunningWork) {
 
 // observeWork copies the work that a member is waiting for. The switch that follows has its own timeout. A
 // failed step retains its work.
-func observeWork(s *api.UpgradeStep, r report) {
+func observeWork(s *upgradeapi.UpgradeStep, r report) {
 	if !isBusy(*s) || s.Error != "" || s.Work.Equal(r.Work) {
 		return
 	}

@@ -9,11 +9,13 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/binstore"
 	"signalbox.internal/node/internal/runtime/drain"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/restartapi"
+	"signalbox.internal/node/wire/upgradeapi"
 )
 
 const exportRun = "1 run of job export to orders.export"
@@ -36,9 +38,9 @@ func TestRestartWithRunningWork(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			store, _ := newStore(t)
-			f, ended := newFleet("one", "two"), make(chan api.RollingRestart, 1)
-			f.change("two", func(n *api.Node) { n.Work = tc.work })
-			in := api.BeginRestart{Nodes: []string{"two"}, TimeoutSeconds: 60, Interrupt: tc.interrupt}
+			f, ended := newFleet("one", "two"), make(chan restartapi.RollingRestart, 1)
+			f.change("two", func(n *nodeapi.Node) { n.Work = tc.work })
+			in := restartapi.BeginRestart{Nodes: []string{"two"}, TimeoutSeconds: 60, Interrupt: tc.interrupt}
 			if tc.failure != "" {
 				in.TimeoutSeconds = 1
 			}
@@ -90,10 +92,10 @@ func TestSingleNodeWaitsForWorkInRotation(t *testing.T) {
 	handover := &countingHandover{fleet: f}
 	r := New(Config{
 		Node: "one", Store: store, Cluster: seenBy{f, "one"}, Active: func() bool { return true }, Handover: handover, Work: work,
-		Ended: func(api.RollingRestart) {}, Log: slog.New(slog.DiscardHandler),
+		Ended: func(restartapi.RollingRestart) {}, Log: slog.New(slog.DiscardHandler),
 	})
-	restart := func(seconds int64) api.RollingRestart {
-		if _, err := r.Begin(t.Context(), api.BeginRestart{TimeoutSeconds: seconds}, "ann"); err != nil {
+	restart := func(seconds int64) restartapi.RollingRestart {
+		if _, err := r.Begin(t.Context(), restartapi.BeginRestart{TimeoutSeconds: seconds}, "ann"); err != nil {
 			t.Fatal(err)
 		}
 		if err := r.carryOn(t.Context()); err != nil {
@@ -110,14 +112,14 @@ func TestSingleNodeWaitsForWorkInRotation(t *testing.T) {
 		defer task.End()
 		testkit.Eventually(t, "the node starts no work", work.Held)
 	}()
-	if got := restart(60); got.State != api.RestartDone || handover.calls.Load() != 1 || work.Held() {
+	if got := restart(60); got.State != restartapi.RestartDone || handover.calls.Load() != 1 || work.Held() {
 		t.Errorf("it ended as %+v, after %d handovers", got, handover.calls.Load())
 	}
 }
 
-func (c *simCluster) awaitWork(name string) (step api.UpgradeStep) {
+func (c *simCluster) awaitWork(name string) (step upgradeapi.UpgradeStep) {
 	c.t.Helper()
-	c.await(func(u api.ClusterUpgrade) bool {
+	c.await(func(u upgradeapi.ClusterUpgrade) bool {
 		for _, step = range u.Members {
 			if step.Name == name && step.Work != nil && step.Error == "" {
 				return true
@@ -140,7 +142,7 @@ func TestUpgradeWaitsForRunningWork(t *testing.T) {
 			t.Errorf("c runs %s; held: %t", got, work.Held())
 		}
 		task.End()
-		c.expectEnd(api.ClusterUpgradeDone, "", "2.0.0")
+		c.expectEnd(upgradeapi.ClusterUpgradeDone, "", "2.0.0")
 		if work.Held() {
 			t.Error("c starts no work after the upgrade")
 		}
@@ -154,23 +156,23 @@ func TestUpgradeRollsBackForRunningWork(t *testing.T) {
 		c.begin("2.0.0")
 		c.awaitWork("c")
 		task := beginExport(b) // on the new binary
-		if step := c.awaitWork("b"); step.State != api.MemberReverting || c.member("b").running()[0] != "2.0.0" {
+		if step := c.awaitWork("b"); step.State != upgradeapi.MemberReverting || c.member("b").running()[0] != "2.0.0" {
 			t.Errorf("the rollback does not wait: %+v", step)
 		}
 		task.End()
-		c.expectEnd(api.ClusterUpgradeRolledBack, "c: timed out after 1m0s while switching: waiting for running work: "+exportRun, oldVersion)
-		if u := c.await(api.ClusterUpgrade.Over); strings.Contains(u.Error, "4711") || stuck.Held() || strings.Contains(c.history("serves"), "c serves 2") {
+		c.expectEnd(upgradeapi.ClusterUpgradeRolledBack, "c: timed out after 1m0s while switching: waiting for running work: "+exportRun, oldVersion)
+		if u := c.await(upgradeapi.ClusterUpgrade.Over); strings.Contains(u.Error, "4711") || stuck.Held() || strings.Contains(c.history("serves"), "c serves 2") {
 			t.Errorf("error: %s; held: %t; history: %s", u.Error, stuck.Held(), c.history("serves"))
 		}
 
 		binary, err := c.upload(binstore.Platform, "2.0.0")
 		if err == nil {
-			_, err = c.member("a").api().Begin(t.Context(), api.BeginClusterUpgrade{Binaries: []string{binary.SHA256}, TimeoutSeconds: 60, Interrupt: true}, "ada")
+			_, err = c.member("a").api().Begin(t.Context(), upgradeapi.BeginClusterUpgrade{Binaries: []string{binary.SHA256}, TimeoutSeconds: 60, Interrupt: true}, "ada")
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		c.expectEnd(api.ClusterUpgradeDone, "", "2.0.0")
+		c.expectEnd(upgradeapi.ClusterUpgradeDone, "", "2.0.0")
 	})
 }
 
@@ -180,6 +182,6 @@ func TestRollbackOutlastsRunningWork(t *testing.T) {
 		c.begin("2.0.0")
 		c.awaitWork("c")
 		beginExport(&c.member("b").work)
-		c.expectEnd(api.ClusterUpgradeRolledBack, exportRun, oldVersion)
+		c.expectEnd(upgradeapi.ClusterUpgradeRolledBack, exportRun, oldVersion)
 	})
 }

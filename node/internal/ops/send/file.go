@@ -56,8 +56,8 @@ func (s Sender) sendFile(ctx context.Context, channel odb.Named[*odb.ChannelSpec
 }
 
 // consumerOf prefers a node on which the channel is up, and then self. It returns "" if all are on standby.
-func consumerOf(all api.Consumers, channel, self string) (node string) {
-	ranks, best := map[string]int{api.ChannelUp: 6, api.ChannelPaused: 4, api.ChannelDown: 2}, 0
+func consumerOf(all channelapi.Consumers, channel, self string) (node string) {
+	ranks, best := map[string]int{channelapi.ChannelUp: 6, channelapi.ChannelPaused: 4, channelapi.ChannelDown: 2}, 0
 	for _, summary := range all.Channels {
 		if summary.Channel != channel {
 			continue

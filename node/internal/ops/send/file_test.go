@@ -3,21 +3,21 @@ package send
 import (
 	"testing"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 func TestFileGoesToAConsumingNode(t *testing.T) {
 	t.Parallel()
 	for _, tc := range []struct{ self, other, want string }{
-		{api.ChannelUp, api.ChannelUp, "self"},
-		{api.ChannelStandby, api.ChannelUp, "other"},
-		{api.ChannelDown, api.ChannelPaused, "other"},
-		{api.ChannelDown, api.ChannelStandby, "self"},
-		{api.ChannelStandby, api.ChannelStandby, ""},
+		{channelapi.ChannelUp, channelapi.ChannelUp, "self"},
+		{channelapi.ChannelStandby, channelapi.ChannelUp, "other"},
+		{channelapi.ChannelDown, channelapi.ChannelPaused, "other"},
+		{channelapi.ChannelDown, channelapi.ChannelStandby, "self"},
+		{channelapi.ChannelStandby, channelapi.ChannelStandby, ""},
 	} {
-		all := api.Consumers{Channels: []api.ChannelSummary{
-			{ChannelStatus: api.ChannelStatus{Channel: "unrelated"}, Nodes: []api.ChannelStatus{{Node: "third", State: api.ChannelUp}}},
-			{ChannelStatus: api.ChannelStatus{Channel: "stock"}, Nodes: []api.ChannelStatus{{Node: "other", State: tc.other}, {Node: "self", State: tc.self}}},
+		all := channelapi.Consumers{Channels: []channelapi.ChannelSummary{
+			{ChannelStatus: channelapi.ChannelStatus{Channel: "unrelated"}, Nodes: []channelapi.ChannelStatus{{Node: "third", State: channelapi.ChannelUp}}},
+			{ChannelStatus: channelapi.ChannelStatus{Channel: "stock"}, Nodes: []channelapi.ChannelStatus{{Node: "other", State: tc.other}, {Node: "self", State: tc.self}}},
 		}}
 		if got := consumerOf(all, "stock", "self"); got != tc.want {
 			t.Errorf("%+v: got %q", tc, got)

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -25,8 +26,8 @@ type Sender struct {
 	Traffic   http.Handler               // the load balancer
 	Route     func(*http.Request) string // returns the ID of a request's channel
 	Files     func(connection string) (system file.System, release func(), err error)
-	Publish   func(ctx context.Context, cid, topic string, in api.Publish) (api.Published, error)
-	Consumers func(ctx context.Context) api.Consumers
+	Publish   func(ctx context.Context, cid, topic string, in topicapi.Publish) (topicapi.Published, error)
+	Consumers func(ctx context.Context) channelapi.Consumers
 }
 
 // Request is one message with its origin.
@@ -89,7 +90,7 @@ func (s Sender) publish(ctx context.Context, channel odb.Named[*odb.ChannelSpec]
 	if !json.Valid(in.Content) {
 		return channelapi.SentMessage{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "a topic's message must be JSON")
 	}
-	if _, err := s.Publish(ctx, in.CID, channel.S.Topic.Name, api.Publish{Body: in.Content}); err != nil {
+	if _, err := s.Publish(ctx, in.CID, channel.S.Topic.Name, topicapi.Publish{Body: in.Content}); err != nil {
 		failure := service.AsError(err)
 		return channelapi.SentMessage{}, endpoint.Reject(failure.HTTPStatus(), failure.Code, "%s", failure.Message)
 	}

@@ -7,9 +7,9 @@ import (
 	"os"
 	"path/filepath"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/wire/hostapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
 )
@@ -26,11 +26,11 @@ func clusterFiles() []string {
 
 // beginAttempt discards the previous attempt and records this one. It returns a Conflict if the
 // directory has cluster files that no attempt created, such as those of a node that lost node.toml.
-func beginAttempt(dir string, action client.SetupAction) error {
+func beginAttempt(dir string, action hostapi.SetupAction) error {
 	if err := discardAttempt(dir, action); err != nil {
 		return err
 	}
-	if last, _ := os.ReadFile(filepath.Join(dir, attemptFile)); action == client.SetupRestore && string(last) == string(action) {
+	if last, _ := os.ReadFile(filepath.Join(dir, attemptFile)); action == hostapi.SetupRestore && string(last) == string(action) {
 		return nil // the restore resumes
 	}
 	for _, name := range clusterFiles() {
@@ -56,12 +56,12 @@ func abandonAttempt(dir string) error {
 
 // discardAttempt removes the files of a failed or killed attempt, so that the next one cannot
 // inherit another cluster's keys. A restore that follows a restore resumes it instead.
-func discardAttempt(dir string, next client.SetupAction) error {
+func discardAttempt(dir string, next hostapi.SetupAction) error {
 	last, err := os.ReadFile(filepath.Join(dir, attemptFile))
 	if errors.Is(err, fs.ErrNotExist) || config.Exists(dir) {
 		return nil
 	}
-	if err == nil && (next != client.SetupRestore || client.SetupAction(last) != next) {
+	if err == nil && (next != hostapi.SetupRestore || hostapi.SetupAction(last) != next) {
 		err = removeAll(dir, clusterFiles()...)
 	}
 	if err != nil {

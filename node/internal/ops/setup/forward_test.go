@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/setup/forward"
+	"signalbox.internal/node/wire/hostapi"
 	"signalbox.internal/odb"
 )
 
@@ -39,7 +40,7 @@ func TestForwardingReachesOnlyThePinnedHost(t *testing.T) {
 			t.Errorf("%s: got %v, want %q", name, err, c.want)
 		}
 	}
-	if _, err := forward.Join(t.Context(), client.ForwardSetup{Link: link.Text(), Setup: newCluster()}); err == nil || config.Exists(h.cfg.Dir) {
+	if _, err := forward.Join(t.Context(), hostapi.ForwardSetup{Link: link.Text(), Setup: newCluster()}); err == nil || config.Exists(h.cfg.Dir) {
 		t.Errorf("init was forwarded: %v", err)
 	}
 }

@@ -11,12 +11,12 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/ops/recovery"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/wire/hostapi"
 	"signalbox.internal/odb"
 )
 
@@ -24,37 +24,37 @@ import (
 const joinTimeout = 15 * time.Minute
 
 // perform validates a request and creates the node. reachedAt is the HOST:PORT that the client used.
-func (s *Server) perform(ctx context.Context, in client.Setup, reachedAt string) (client.SetupResult, error) {
+func (s *Server) perform(ctx context.Context, in hostapi.Setup, reachedAt string) (hostapi.SetupResult, error) {
 	if err := validateRequest(in); err != nil {
-		return client.SetupResult{}, err
+		return hostapi.SetupResult{}, err
 	}
-	s.progress.Store(&client.SetupProgress{Action: in.Action})
+	s.progress.Store(&hostapi.SetupProgress{Action: in.Action})
 	values, blocked, err := s.validateSettings(ctx, in.Settings)
 	if err != nil {
-		return client.SetupResult{}, err
+		return hostapi.SetupResult{}, err
 	}
 	if err := beginAttempt(s.cfg.Dir, in.Action); err != nil {
-		return client.SetupResult{}, err
+		return hostapi.SetupResult{}, err
 	}
-	result := client.SetupResult{Blocked: blocked}
+	result := hostapi.SetupResult{Blocked: blocked}
 	switch in.Action {
-	case client.SetupInit:
+	case hostapi.SetupInit:
 		err = s.initialize(ctx, in, values, &result)
-	case client.SetupJoin:
+	case hostapi.SetupJoin:
 		err = s.join(ctx, in, values)
-	case client.SetupRestore:
+	case hostapi.SetupRestore:
 		result.Warnings, err = s.restore(ctx, in, values)
 	}
 	if err != nil {
 		if cleanup := abandonAttempt(s.cfg.Dir); cleanup != nil {
 			s.log.WarnContext(ctx, "cannot remove the files of a failed setup", "error", cleanup)
 		}
-		return client.SetupResult{}, err
+		return hostapi.SetupResult{}, err
 	}
 	return result, s.describeNode(&result, reachedAt)
 }
 
-func (s *Server) initialize(ctx context.Context, in client.Setup, values map[string]string, result *client.SetupResult) (err error) {
+func (s *Server) initialize(ctx context.Context, in hostapi.Setup, values map[string]string, result *hostapi.SetupResult) (err error) {
 	cfg := bootstrap.Config{Dir: s.cfg.Dir, Values: values, Env: s.cfg.Env, Log: s.cfg.Log}
 	if in.Password != "" {
 		if cfg.PasswordHash, err = s.cfg.HashPassword(in.Password); err != nil {
@@ -71,12 +71,12 @@ func (s *Server) initialize(ctx context.Context, in client.Setup, values map[str
 	return nil
 }
 
-func (s *Server) join(ctx context.Context, in client.Setup, values map[string]string) error {
+func (s *Server) join(ctx context.Context, in hostapi.Setup, values map[string]string) error {
 	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
 	_, err := joining.Join(ctx, joining.Config{
 		Dir: s.cfg.Dir, Values: values, Env: s.cfg.Env, Token: in.Token, Replace: in.Replace, Log: s.cfg.Log,
-		Waiting: func(code, _ string) { s.progress.Store(&client.SetupProgress{Action: in.Action, ApprovalCode: code}) },
+		Waiting: func(code, _ string) { s.progress.Store(&hostapi.SetupProgress{Action: in.Action, ApprovalCode: code}) },
 	})
 	if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		return fmt.Errorf("the join request was not approved within %s; retry when an administrator is available", joinTimeout)
@@ -84,7 +84,7 @@ func (s *Server) join(ctx context.Context, in client.Setup, values map[string]st
 	return err
 }
 
-func (s *Server) restore(ctx context.Context, in client.Setup, values map[string]string) (warnings []string, err error) {
+func (s *Server) restore(ctx context.Context, in hostapi.Setup, values map[string]string) (warnings []string, err error) {
 	file := filepath.Join(s.cfg.Dir, backupFile)
 	if _, err := os.Stat(file); err != nil {
 		return nil, errors.New("no backup has been uploaded to the host")
@@ -93,7 +93,7 @@ func (s *Server) restore(ctx context.Context, in client.Setup, values map[string
 		File: file, Passphrase: in.Passphrase, Paused: in.Paused, StartTunnels: in.StartTunnels, ReplaceCluster: in.ReplaceCluster,
 		Dir: s.cfg.Dir, Values: values, Env: s.cfg.Env, Log: s.cfg.Log,
 		Progress: func(read, total int64) {
-			s.progress.Store(&client.SetupProgress{Action: in.Action, Percent: int(100 * read / max(total, 1))})
+			s.progress.Store(&hostapi.SetupProgress{Action: in.Action, Percent: int(100 * read / max(total, 1))})
 		},
 	})
 	if err != nil {
@@ -128,7 +128,7 @@ func (s *Server) restore(ctx context.Context, in client.Setup, values map[string
 }
 
 // describeNode completes the result from the files of the new node.
-func (s *Server) describeNode(result *client.SetupResult, reachedAt string) error {
+func (s *Server) describeNode(result *hostapi.SetupResult, reachedAt string) error {
 	settings, origins, err := config.Load(s.cfg.Dir, s.cfg.Env, s.cfg.Flags)
 	if err != nil {
 		return err

@@ -12,9 +12,11 @@ import (
 	"time"
 
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/platform/onetime"
 	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/wire/hostapi"
 	"signalbox.internal/odb"
 )
 
@@ -23,12 +25,12 @@ const maxRequest = 64 << 10
 
 func (s *Server) handler() http.Handler {
 	mux := http.NewServeMux()
-	mux.Handle("GET "+client.Prefix+"/setup", s.route(s.describe))
-	mux.Handle("POST "+client.Prefix+"/setup", s.route(s.setUp))
-	mux.Handle("PUT "+client.Prefix+"/setup/backup", s.route(s.upload))
+	mux.Handle("GET "+api.Prefix+"/setup", s.route(s.describe))
+	mux.Handle("POST "+api.Prefix+"/setup", s.route(s.setUp))
+	mux.Handle("PUT "+api.Prefix+"/setup/backup", s.route(s.upload))
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		problem.Write(w, r, problem.Doc{
-			Status: http.StatusServiceUnavailable, Code: client.CodeUnavailable,
+			Status: http.StatusServiceUnavailable, Code: api.CodeUnavailable,
 			Detail: "this host is waiting for setup; open its link in the desktop app or pass it to signalbox setup. To print the link, run signalbox setup --link on the host",
 		})
 	})
@@ -59,7 +61,7 @@ func (s *Server) authorize(w http.ResponseWriter, r *http.Request) bool {
 	correct := subtle.ConstantTimeCompare([]byte(code), []byte(onetime.Normalize(s.state.Code))) == 1
 	if wait := s.throttle.admit(r.RemoteAddr, correct, time.Now()); wait > 0 {
 		problem.Write(w, r, problem.Doc{
-			Status: http.StatusTooManyRequests, Code: client.CodeTooMany, RetryAfter: wait,
+			Status: http.StatusTooManyRequests, Code: api.CodeTooMany, RetryAfter: wait,
 			Detail: "too many incorrect setup codes; retry in " + wait.Round(time.Second).String(),
 		})
 		return false
@@ -67,7 +69,7 @@ func (s *Server) authorize(w http.ResponseWriter, r *http.Request) bool {
 	if !correct {
 		s.log.WarnContext(r.Context(), "incorrect setup code", "client", r.RemoteAddr)
 		problem.Write(w, r, problem.Doc{
-			Status: http.StatusForbidden, Code: client.CodeForbidden,
+			Status: http.StatusForbidden, Code: api.CodeForbidden,
 			Detail: "incorrect setup code; to print the link with the code, run signalbox setup --link on the host",
 		})
 	}
@@ -77,26 +79,26 @@ func (s *Server) authorize(w http.ResponseWriter, r *http.Request) bool {
 // problemOf reports the full cause: the holder of the code administers the host and has no other
 // access to its log.
 func problemOf(err error) problem.Doc {
-	doc := problem.Doc{Status: http.StatusUnprocessableEntity, Code: client.CodeInvalid, Detail: err.Error()}
-	remote, _ := errors.AsType[*client.Problem](err) // the cluster's response to a join
+	doc := problem.Doc{Status: http.StatusUnprocessableEntity, Code: api.CodeInvalid, Detail: err.Error()}
+	remote, _ := errors.AsType[*api.Problem](err) // the cluster's response to a join
 	_, tooLarge := errors.AsType[*http.MaxBytesError](err)
 	switch kind := odb.KindOf(err); {
 	case tooLarge:
-		doc.Status, doc.Code = http.StatusRequestEntityTooLarge, client.CodeTooLarge
+		doc.Status, doc.Code = http.StatusRequestEntityTooLarge, api.CodeTooLarge
 	case remote != nil:
 		doc.Status, doc.Code = remote.Status, remote.Code
 	case kind == odb.Conflict:
-		doc.Status, doc.Code = http.StatusConflict, client.CodeConflict
+		doc.Status, doc.Code = http.StatusConflict, api.CodeConflict
 	case errors.Is(err, backup.ErrPassphrase):
-		doc.Status, doc.Code = http.StatusForbidden, client.CodeForbidden
+		doc.Status, doc.Code = http.StatusForbidden, api.CodeForbidden
 	case kind == odb.Unavailable || errors.Is(err, client.ErrUnreachable):
-		doc.Status, doc.Code = http.StatusServiceUnavailable, client.CodeUnavailable
+		doc.Status, doc.Code = http.StatusServiceUnavailable, api.CodeUnavailable
 	}
 	return doc
 }
 
 func (s *Server) describe(http.ResponseWriter, *http.Request) (any, error) {
-	host := client.SetupHost{
+	host := hostapi.SetupHost{
 		Name: s.settings.Name, Version: s.cfg.Version, Platform: runtime.GOOS + "/" + runtime.GOARCH,
 		Settings: s.settings.Shown(), Fixed: []string{}, Python: s.python(), RootCommand: s.cfg.RootCommand, Progress: s.progress.Load(),
 	}
@@ -124,7 +126,7 @@ func (s *Server) acquire() error {
 }
 
 func (s *Server) setUp(w http.ResponseWriter, r *http.Request) (any, error) {
-	var in client.Setup
+	var in hostapi.Setup
 	body := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxRequest))
 	body.DisallowUnknownFields()
 	if err := body.Decode(&in); err != nil {

@@ -26,6 +26,7 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/onetime"
 	"signalbox.internal/node/ports"
+	"signalbox.internal/node/wire/hostapi"
 	"signalbox.internal/odb/atomicfile"
 )
 
@@ -64,7 +65,7 @@ type Server struct {
 	throttle throttle
 
 	busy     sync.Mutex // held during a setup or an upload, and permanently after Run
-	progress atomic.Pointer[client.SetupProgress]
+	progress atomic.Pointer[hostapi.SetupProgress]
 	done     chan struct{} // closed when the directory contains a node
 }
 

@@ -19,8 +19,10 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/wire/hostapi"
 	"signalbox.internal/odb"
 )
 
@@ -83,14 +85,14 @@ func connect(t *testing.T, link client.SetupLink, code string) *client.Client {
 }
 
 func statusOf(err error) int {
-	if p, ok := errors.AsType[*client.Problem](err); ok {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
 		return p.Status
 	}
 	return 0
 }
 
-func newCluster(settings ...string) client.Setup {
-	in := client.Setup{Action: client.SetupInit, Settings: map[string]string{"traffic": "127.0.0.1:0"}}
+func newCluster(settings ...string) hostapi.Setup {
+	in := hostapi.Setup{Action: hostapi.SetupInit, Settings: map[string]string{"traffic": "127.0.0.1:0"}}
 	for _, pair := range settings {
 		key, value, _ := strings.Cut(pair, "=")
 		in.Settings[key] = value
@@ -162,15 +164,15 @@ func TestInvalidRequestsLeaveTheHostWaiting(t *testing.T) {
 	}
 	defer busy.Close()
 	free := map[string]string{"traffic": "127.0.0.1:0"}
-	for want, in := range map[string]client.Setup{
+	for want, in := range map[string]hostapi.Setup{
 		"must be init, join or restore": {Action: "erase"},
-		"a join token is required":      {Action: client.SetupJoin},
-		"a passphrase is required":      {Action: client.SetupRestore},
-		"only for a new cluster":        {Action: client.SetupJoin, Token: "x", Password: "x"},
-		"name of the failed node":       {Action: client.SetupJoin, Token: "x", Replace: true},
-		"receives odb and cluster":      {Action: client.SetupJoin, Token: "x", Settings: map[string]string{"odb": "replicated"}},
-		"invalid join token":            {Action: client.SetupJoin, Token: "x", Settings: free},
-		"no backup has been uploaded":   {Action: client.SetupRestore, Passphrase: "x", Settings: free},
+		"a join token is required":      {Action: hostapi.SetupJoin},
+		"a passphrase is required":      {Action: hostapi.SetupRestore},
+		"only for a new cluster":        {Action: hostapi.SetupJoin, Token: "x", Password: "x"},
+		"name of the failed node":       {Action: hostapi.SetupJoin, Token: "x", Replace: true},
+		"receives odb and cluster":      {Action: hostapi.SetupJoin, Token: "x", Settings: map[string]string{"odb": "replicated"}},
+		"invalid join token":            {Action: hostapi.SetupJoin, Token: "x", Settings: free},
+		"no backup has been uploaded":   {Action: hostapi.SetupRestore, Passphrase: "x", Settings: free},
 		`no setting "colour"`:           newCluster("colour=red"),
 		"settings: network is":          newCluster("network=wifi"),
 		"--control sets it on the host": newCluster("control=127.0.0.1:1"),
@@ -199,7 +201,7 @@ func TestUploadInChunks(t *testing.T) {
 		{3, "de", "abcde", 0},
 		{6, "x", "abcde", http.StatusConflict},
 		{-1, "x", "abcde", http.StatusUnprocessableEntity},
-		{5, strings.Repeat("x", client.MaxSetupChunk+1), "abcde", http.StatusRequestEntityTooLarge},
+		{5, strings.Repeat("x", hostapi.MaxSetupChunk+1), "abcde", http.StatusRequestEntityTooLarge},
 		{0, "z", "z", 0},
 	} {
 		err := h.api.UploadSetupBackup(t.Context(), step.offset, []byte(step.chunk))
@@ -217,7 +219,7 @@ func TestInterruptedSetupCanBeRepeated(t *testing.T) {
 	dir := t.TempDir()
 	first := startHost(t, dir)
 	first.stop()
-	if err := errors.Join(beginAttempt(dir, client.SetupJoin), datadir.Make(dir)); err != nil {
+	if err := errors.Join(beginAttempt(dir, hostapi.SetupJoin), datadir.Make(dir)); err != nil {
 		t.Fatal(err)
 	}
 	other, err := cluster.OpenAuthority(filepath.Join(dir, datadir.Keys), "other")
@@ -256,12 +258,12 @@ func TestInterruptedSetupCanBeRepeated(t *testing.T) {
 func TestOnlyFilesOfAnAttemptAreDiscarded(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		last, next client.SetupAction
+		last, next hostapi.SetupAction
 		retained   bool
 	}{
-		"a restore that resumes": {client.SetupRestore, client.SetupRestore, true},
-		"init after a restore":   {client.SetupRestore, client.SetupInit, false},
-		"restore after an init":  {client.SetupInit, client.SetupRestore, false},
+		"a restore that resumes": {hostapi.SetupRestore, hostapi.SetupRestore, true},
+		"init after a restore":   {hostapi.SetupRestore, hostapi.SetupInit, false},
+		"restore after an init":  {hostapi.SetupInit, hostapi.SetupRestore, false},
 	} {
 		dir := t.TempDir()
 		err := beginAttempt(dir, c.last)
@@ -280,14 +282,14 @@ func TestFilesOfAnEarlierNodeAreRetained(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	h := startHost(t, dir)
-	if _, err := h.api.Setup(t.Context(), client.Setup{Action: client.SetupRestore, Passphrase: "correct horse", Settings: newCluster().Settings}); err == nil {
+	if _, err := h.api.Setup(t.Context(), hostapi.Setup{Action: hostapi.SetupRestore, Passphrase: "correct horse", Settings: newCluster().Settings}); err == nil {
 		t.Fatal("a restore without a backup succeeded")
 	}
 	write(t, dir, "odb.sqlite", "data")
 	if _, err := h.api.Setup(t.Context(), newCluster()); statusOf(err) != http.StatusConflict {
 		t.Errorf("got %v, want 409", err)
 	}
-	if _, err := Stop(t.Context(), dir, client.SetupInit); err != nil {
+	if _, err := Stop(t.Context(), dir, hostapi.SetupInit); err != nil {
 		t.Fatal(err)
 	}
 	if text, err := os.ReadFile(filepath.Join(dir, "odb.sqlite")); string(text) != "data" {
@@ -302,7 +304,7 @@ func TestStop(t *testing.T) {
 	if link, err := Link(dir); err != nil || link.Text() != h.Link().Text() {
 		t.Fatalf("Link: got %v, or another link than the server's", err)
 	}
-	if stopped, err := Stop(t.Context(), dir, client.SetupInit); !stopped || err != nil {
+	if stopped, err := Stop(t.Context(), dir, hostapi.SetupInit); !stopped || err != nil {
 		t.Fatalf("Stop: got %t, %v", stopped, err)
 	}
 	if <-h.exited; !errors.Is(h.err, ErrStopped) {

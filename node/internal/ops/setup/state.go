@@ -14,6 +14,7 @@ import (
 
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/config"
+	"signalbox.internal/node/wire/hostapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
 	"signalbox.internal/odb/hostfs"
@@ -102,7 +103,7 @@ func isWaiting(dir string) (bool, error) {
 
 // Stop prepares dir for an init, join or restore on the host. It stops the process that is
 // waiting for setup, reports whether there was one, and removes what setup mode has left.
-func Stop(ctx context.Context, dir string, next client.SetupAction) (stopped bool, err error) {
+func Stop(ctx context.Context, dir string, next hostapi.SetupAction) (stopped bool, err error) {
 	if _, err := os.Stat(filepath.Join(dir, stateDir)); err != nil || config.Exists(dir) {
 		return false, nil // the caller's own operation reports an unusable directory
 	}

@@ -10,9 +10,11 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/bootstrap"
 	"signalbox.internal/node/internal/ops/joining"
+	"signalbox.internal/node/wire/hostapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -24,9 +26,9 @@ func Unattended(ctx context.Context, cfg Config, token string) error {
 		return err
 	}
 	dir, values, log := settings.Dir, map[string]string{"name": settings.Name}, cmp.Or(cfg.Log, slog.Default())
-	action := client.SetupInit
+	action := hostapi.SetupInit
 	if token != "" {
-		action = client.SetupJoin
+		action = hostapi.SetupJoin
 	}
 	if err := beginAttempt(dir, action); err != nil {
 		return err
@@ -63,7 +65,7 @@ func joinWhenReachable(ctx context.Context, cfg joining.Config) error {
 }
 
 func isTemporary(err error) bool {
-	if p, ok := errors.AsType[*client.Problem](err); ok {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
 		return p.Status >= http.StatusBadGateway
 	}
 	return errors.Is(err, client.ErrUnreachable) && !errors.Is(err, cluster.ErrUnexpectedCA)

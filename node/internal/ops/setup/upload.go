@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"strconv"
 
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/wire/hostapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/hostfs"
 )
@@ -22,7 +22,7 @@ func (s *Server) upload(w http.ResponseWriter, r *http.Request) (any, error) {
 	if err != nil || offset < 0 {
 		return nil, odb.Errorf(odb.Invalid, op, "", "offset must be a number of bytes")
 	}
-	chunk, err := io.ReadAll(http.MaxBytesReader(w, r.Body, client.MaxSetupChunk)) // before locking: the client may stall
+	chunk, err := io.ReadAll(http.MaxBytesReader(w, r.Body, hostapi.MaxSetupChunk)) // before locking: the client may stall
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", op, err)
 	}

@@ -11,28 +11,28 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/runtime/engine/python"
 	"signalbox.internal/node/ports"
+	"signalbox.internal/node/wire/hostapi"
 )
 
 // validateRequest rejects fields that do not belong to the action.
-func validateRequest(in client.Setup) error {
+func validateRequest(in hostapi.Setup) error {
 	_, setsODB := in.Settings["odb"]
 	_, setsCluster := in.Settings["cluster"]
-	switch join := in.Action == client.SetupJoin; {
-	case !slices.Contains([]client.SetupAction{client.SetupInit, client.SetupJoin, client.SetupRestore}, in.Action):
+	switch join := in.Action == hostapi.SetupJoin; {
+	case !slices.Contains([]hostapi.SetupAction{hostapi.SetupInit, hostapi.SetupJoin, hostapi.SetupRestore}, in.Action):
 		return errors.New("the action must be init, join or restore")
 	case join != (in.Token != ""):
 		return errors.New("a join token is required for a join, and only for a join")
-	case in.Paused && in.Action != client.SetupRestore, in.StartTunnels && !in.Paused:
+	case in.Paused && in.Action != hostapi.SetupRestore, in.StartTunnels && !in.Paused:
 		return errors.New("paused applies only to a restore, and start_tunnels only with paused")
-	case in.ReplaceCluster && in.Action != client.SetupRestore:
+	case in.ReplaceCluster && in.Action != hostapi.SetupRestore:
 		return errors.New("replace_cluster applies only to a restore")
-	case (in.Action == client.SetupRestore) != (in.Passphrase != ""):
+	case (in.Action == hostapi.SetupRestore) != (in.Passphrase != ""):
 		return errors.New("a passphrase is required for a restore, and only for a restore")
-	case in.Password != "" && in.Action != client.SetupInit:
+	case in.Password != "" && in.Action != hostapi.SetupInit:
 		return errors.New("a password can be set only for a new cluster")
 	case in.Replace && (!join || in.Settings["name"] == ""):
 		return errors.New("replacing a node requires a join and the name of the failed node")

@@ -6,9 +6,9 @@ import (
 	"encoding/json"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,7 +26,7 @@ type Services interface {
 
 // Definition returns the warnings about one definition of a configuration, which may be nil.
 // The spec is in its stored form, and nil for a deletion.
-func (k Checker) Definition(kind, name string, spec json.RawMessage, snap *odb.Snapshot) []api.FieldWarning {
+func (k Checker) Definition(kind, name string, spec json.RawMessage, snap *odb.Snapshot) []revisionapi.FieldWarning {
 	return k.fieldWarnings(kind, name, spec, configurationOf(snap))
 }
 

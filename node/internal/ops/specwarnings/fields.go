@@ -8,8 +8,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/library/charset"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/protocol"
 	"signalbox.internal/odb/timetable"
@@ -17,7 +17,7 @@ import (
 
 // fieldWarnings returns the warnings about a definition that is valid but probably a mistake. The spec is
 // in its stored form, and nil for a deletion.
-func (k Checker) fieldWarnings(kind, name string, spec json.RawMessage, after configuration) []api.FieldWarning {
+func (k Checker) fieldWarnings(kind, name string, spec json.RawMessage, after configuration) []revisionapi.FieldWarning {
 	spec = odb.PlainSpec(kind, spec)
 	all := slices.Concat(k.kindWarnings(kind, name, spec, after), k.keyPairWarnings(kind, name, spec))
 	for i := range all {
@@ -27,7 +27,7 @@ func (k Checker) fieldWarnings(kind, name string, spec json.RawMessage, after co
 }
 
 // kindWarnings returns the warnings that are specific to a kind.
-func (k Checker) kindWarnings(kind, name string, spec json.RawMessage, after configuration) []api.FieldWarning {
+func (k Checker) kindWarnings(kind, name string, spec json.RawMessage, after configuration) []revisionapi.FieldWarning {
 	switch kind {
 	case "channel":
 		return slices.Concat(
@@ -61,7 +61,7 @@ func (k Checker) kindWarnings(kind, name string, spec json.RawMessage, after con
 }
 
 // timingWarnings reports a job whose schedule is ambiguous or in the past.
-func timingWarnings(name string, spec json.RawMessage, now time.Time) []api.FieldWarning {
+func timingWarnings(name string, spec json.RawMessage, now time.Time) []revisionapi.FieldWarning {
 	var fields struct{ Cron, Interval, At, Zone, Gap, Fold string }
 	if json.Unmarshal(spec, &fields) != nil {
 		return nil
@@ -80,15 +80,15 @@ func timingWarnings(name string, spec json.RawMessage, now time.Time) []api.Fiel
 }
 
 // Ignored reports the fields that have no effect. It needs the spec as it was sent, because the stored one lacks them.
-func Ignored(kind, name string, spec json.RawMessage) (all []api.FieldWarning) {
+func Ignored(kind, name string, spec json.RawMessage) (all []revisionapi.FieldWarning) {
 	for _, f := range odb.IgnoredFields(kind, spec) {
-		all = append(all, api.FieldWarning{Kind: kind, Name: name, Pointer: f.Pointer, Message: fmt.Sprintf("%s %s: %s", kind, name, f.Message)})
+		all = append(all, revisionapi.FieldWarning{Kind: kind, Name: name, Pointer: f.Pointer, Message: fmt.Sprintf("%s %s: %s", kind, name, f.Message)})
 	}
 	return all
 }
 
 // placementWarnings reports settings of nodes and topic.partitions that do not have their apparent effect.
-func placementWarnings(name string, spec json.RawMessage) []api.FieldWarning {
+func placementWarnings(name string, spec json.RawMessage) []revisionapi.FieldWarning {
 	var channel struct {
 		Transport, Nodes string
 		Topic            struct{ Partitions int }

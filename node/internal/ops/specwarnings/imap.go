@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 const causeGmailArchives = "gmail_archives"
@@ -21,7 +21,7 @@ func isGmail(spec json.RawMessage) bool {
 }
 
 // gmailDeleteWarnings reports a channel that deletes mail at Gmail, which only archives it by default.
-func gmailDeleteWarnings(name string, spec json.RawMessage, after configuration) []api.FieldWarning {
+func gmailDeleteWarnings(name string, spec json.RawMessage, after configuration) []revisionapi.FieldWarning {
 	var channel struct {
 		Connection string
 		IMAP       struct{ After string }
@@ -32,7 +32,7 @@ func gmailDeleteWarnings(name string, spec json.RawMessage, after configuration)
 	if !isGmail(after.connection(channel.Connection)) {
 		return nil
 	}
-	return []api.FieldWarning{{
+	return []revisionapi.FieldWarning{{
 		Pointer: "/imap/after", Cause: base.NewCause(causeGmailArchives),
 		Message: "channel " + name + ": by default, Gmail retains deleted mail in All Mail; to remove it, set imap.after=move and imap.done to Gmail's trash folder",
 	}}

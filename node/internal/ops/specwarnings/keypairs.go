@@ -6,7 +6,8 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
@@ -15,7 +16,7 @@ import (
 func (k Checker) CheckKeyPairs(snap *odb.Snapshot, changes []odb.Change) error {
 	var faults odb.Faults
 	for _, m := range k.Secrets.NewMismatches(snap, changes) {
-		fault := odb.Fault{Code: api.FaultKeyMismatch, Message: m.Notice().Message}
+		fault := odb.Fault{Code: projectapi.FaultKeyMismatch, Message: m.Notice().Message}
 		if slices.ContainsFunc(changes, func(c odb.Change) bool { return c.Kind == m.Kind && c.Name == m.Name }) {
 			fault.Pointer = m.Key // otherwise, the request changes only a variable
 		}
@@ -25,7 +26,7 @@ func (k Checker) CheckKeyPairs(snap *odb.Snapshot, changes []odb.Change) error {
 }
 
 // keyPairWarnings reports the mismatches that [Checker.CheckKeyPairs] accepts, and those that a rollback restores.
-func (k Checker) keyPairWarnings(kind, name string, spec json.RawMessage) (all []api.FieldWarning) {
+func (k Checker) keyPairWarnings(kind, name string, spec json.RawMessage) (all []revisionapi.FieldWarning) {
 	for _, m := range k.Secrets.Mismatches(kind, name, spec) {
 		all = append(all, warnAt(m.Key, m.Notice().Message)...)
 	}

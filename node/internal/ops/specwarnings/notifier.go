@@ -7,12 +7,12 @@ import (
 	"maps"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/health"
+	"signalbox.internal/node/wire/revisionapi"
 )
 
 // mailNotifierWarnings reports a mail notifier that cannot send with its connection.
-func mailNotifierWarnings(name string, spec json.RawMessage, after configuration) []api.FieldWarning {
+func mailNotifierWarnings(name string, spec json.RawMessage, after configuration) []revisionapi.FieldWarning {
 	var notifier struct{ Connection, From string }
 	var outgoing struct {
 		Type string

@@ -4,14 +4,14 @@ import (
 	"cmp"
 	"encoding/json"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
 // Plan returns the warnings about the documents of a plan, and about the other definitions that
 // it changes. It checks the specs as they would be stored, so that applying the plan adds no warning.
 // inputs has the input schemas of the services that are deployed with it.
-func (k Checker) Plan(snap *odb.Snapshot, docs []odb.Document, planned []odb.PlannedChange, inputs map[string]json.RawMessage) (all []api.FieldWarning) {
+func (k Checker) Plan(snap *odb.Snapshot, docs []odb.Document, planned []odb.PlannedChange, inputs map[string]json.RawMessage) (all []revisionapi.FieldWarning) {
 	after := configurationOf(snap, planned...)
 	after.inputs = inputs
 	checked := map[string]bool{}
@@ -32,7 +32,7 @@ func (k Checker) Plan(snap *odb.Snapshot, docs []odb.Document, planned []odb.Pla
 
 // Changes returns the warnings about the changed definitions, given the resulting configuration.
 func (k Checker) Changes(planned []odb.PlannedChange, after *odb.Snapshot) []string {
-	var all []api.FieldWarning
+	var all []revisionapi.FieldWarning
 	for _, p := range planned {
 		all = append(all, k.fieldWarnings(p.Kind, cmp.Or(p.NewName, p.Name), p.Spec, configurationOf(after))...)
 	}
@@ -40,15 +40,15 @@ func (k Checker) Changes(planned []odb.PlannedChange, after *odb.Snapshot) []str
 }
 
 // warnAt assigns warnings to a field.
-func warnAt(pointer string, messages ...string) (all []api.FieldWarning) {
+func warnAt(pointer string, messages ...string) (all []revisionapi.FieldWarning) {
 	for _, message := range messages {
-		all = append(all, api.FieldWarning{Pointer: pointer, Message: message})
+		all = append(all, revisionapi.FieldWarning{Pointer: pointer, Message: message})
 	}
 	return all
 }
 
 // Texts returns each message once, because the changes of two definitions can cause the same warning.
-func Texts(warnings []api.FieldWarning) (texts []string) {
+func Texts(warnings []revisionapi.FieldWarning) (texts []string) {
 	seen := map[string]bool{}
 	for _, w := range warnings {
 		if !seen[w.Message] {

@@ -6,16 +6,16 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
 // addOrphanedBacklogs adds one item for each queue whose messages have no consumer.
 func (l *listing) addOrphanedBacklogs(ctx context.Context) error {
 	all, err := l.backlogs()
-	orphans := slices.DeleteFunc(slices.Clone(all), func(s api.Subscription) bool { return s.State != api.SubscriptionOrphaned })
+	orphans := slices.DeleteFunc(slices.Clone(all), func(s topicapi.Subscription) bool { return s.State != topicapi.SubscriptionOrphaned })
 	topics.NameDeleted(ctx, l.History, orphans)
 	for _, s := range orphans {
 		item := todoapi.TodoItem{

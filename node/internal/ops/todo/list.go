@@ -19,8 +19,13 @@ import (
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/pauseapi"
 	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
@@ -35,17 +40,17 @@ type Sources struct {
 	Mask     func(text string) string // hides secrets
 
 	CountRuns  func(context.Context, ...odb.WorkflowState) ([]odb.WorkflowCount, error)
-	ListRuns   func(context.Context, workflowapi.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error)         // must redact them
-	ShowRun    func(ctx context.Context, workflow, id string, p content.Permission) (api.WorkflowRunDetail, error) // must redact it
+	ListRuns   func(context.Context, workflowapi.ListWorkflowRunsInput) (api.List[workflowapi.WorkflowRun], error)         // must redact them
+	ShowRun    func(ctx context.Context, workflow, id string, p content.Permission) (workflowapi.WorkflowRunDetail, error) // must redact it
 	RestoredAt func(context.Context) (time.Time, error)
 	Approvals  func(context.Context, odb.WorkflowQuery, content.Permission) ([]workflow.Approval, error)
 	Outcomes   func(ctx context.Context, listed int, p content.Permission) (outcomes.Unknown, error)
 
-	FailureGroups func(context.Context) api.FailureGroups // without rejected records
-	Consumers     func(context.Context) api.Consumers
-	ListMessages  func(context.Context, api.MessageQuery, content.Permission) (api.Messages, error)
+	FailureGroups func(context.Context) messageapi.FailureGroups // without rejected records
+	Consumers     func(context.Context) channelapi.Consumers
+	ListMessages  func(context.Context, messageapi.MessageQuery, content.Permission) (messageapi.Messages, error)
 
-	Subscriptions func(context.Context) ([]api.Subscription, error)
+	Subscriptions func(context.Context) ([]topicapi.Subscription, error)
 	History       func(context.Context, odb.HistoryQuery) ([]odb.Revision, error)
 
 	PositionReset func(context.Context, odb.Definition) (*connector.PositionReset, error) // of a channel
@@ -57,10 +62,10 @@ type Sources struct {
 
 	UnconfirmedKeys func(context.Context) (map[string]integrationapi.UnconfirmedKeys, error) // by service
 
-	ClusterPause func() *api.ClusterPause
+	ClusterPause func() *pauseapi.ClusterPause
 	JobStates    func(context.Context) ([]odb.JobState, error)
 	JobRuns      func(context.Context, odb.RunQuery) ([]odb.Run, error)
-	Backups      func(context.Context) ([]api.BackupSchedule, error)
+	Backups      func(context.Context) ([]backupapi.BackupSchedule, error)
 	Settings     func(context.Context, *odb.Snapshot) ([]adoption.Setting, error)
 	JoinRequests func(context.Context) ([]odb.JoinRequest, error)
 }
@@ -74,7 +79,7 @@ type listing struct {
 	// unknown reads the outcomes once, for all kinds that must not repeat them.
 	unknown func() (outcomes.Unknown, error)
 
-	backlogs func() ([]api.Subscription, error) // reads them once
+	backlogs func() ([]topicapi.Subscription, error) // reads them once
 
 	restoredAt func() (time.Time, error) // reads it once
 
@@ -91,7 +96,7 @@ func (s Sources) List(ctx context.Context, role odb.Role, p content.Permission) 
 	defer cancel()
 	l := &listing{Sources: s, permission: p, started: time.Now().UTC()}
 	l.unknown = sync.OnceValues(func() (outcomes.Unknown, error) { return s.Outcomes(ctx, todoapi.MaxEntries, p) })
-	l.backlogs = sync.OnceValues(func() ([]api.Subscription, error) { return s.Subscriptions(ctx) })
+	l.backlogs = sync.OnceValues(func() ([]topicapi.Subscription, error) { return s.Subscriptions(ctx) })
 	l.restoredAt = sync.OnceValues(func() (time.Time, error) { return s.RestoredAt(ctx) })
 
 	var readers sync.WaitGroup

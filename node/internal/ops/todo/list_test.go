@@ -20,8 +20,12 @@ import (
 	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/pauseapi"
 	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
@@ -50,28 +54,28 @@ func emptySources(t *testing.T, err error) Sources {
 		Outcomes: func(context.Context, int, content.Permission) (outcomes.Unknown, error) {
 			return outcomes.Unknown{}, err
 		},
-		ShowRun: func(context.Context, string, string, content.Permission) (api.WorkflowRunDetail, error) {
-			return api.WorkflowRunDetail{}, err
+		ShowRun: func(context.Context, string, string, content.Permission) (workflowapi.WorkflowRunDetail, error) {
+			return workflowapi.WorkflowRunDetail{}, err
 		},
 		RestoredAt:    constant(time.Time{}, err),
-		FailureGroups: func(context.Context) api.FailureGroups { return api.FailureGroups{} },
-		Subscriptions: constant([]api.Subscription{}, nil),
+		FailureGroups: func(context.Context) messageapi.FailureGroups { return messageapi.FailureGroups{} },
+		Subscriptions: constant([]topicapi.Subscription{}, nil),
 		CountLetters:  constant(map[string]int64{}, err),
 		ChangedInputs: constant(map[string]integrationapi.ChangedInput{}, err),
 		Removals: func(context.Context, content.Permission) (map[string]integrationapi.Removal, map[string]integrationapi.WithheldRemoval, error) {
 			return nil, nil, err
 		},
-		ClusterPause: func() *api.ClusterPause { return nil },
+		ClusterPause: func() *pauseapi.ClusterPause { return nil },
 		JobStates:    constant([]odb.JobState{}, err),
 		JobRuns:      func(context.Context, odb.RunQuery) ([]odb.Run, error) { return nil, err },
 		Settings:     func(context.Context, *odb.Snapshot) ([]adoption.Setting, error) { return nil, err },
-		Backups:      constant([]api.BackupSchedule{}, err),
+		Backups:      constant([]backupapi.BackupSchedule{}, err),
 		JoinRequests: constant([]odb.JoinRequest{}, err),
 	}
 }
 
-func (s *Sources) setGroups(groups api.FailureGroups) {
-	s.FailureGroups = func(context.Context) api.FailureGroups { return groups }
+func (s *Sources) setGroups(groups messageapi.FailureGroups) {
+	s.FailureGroups = func(context.Context) messageapi.FailureGroups { return groups }
 }
 
 func (s *Sources) setCounts(counts ...odb.WorkflowCount) {
@@ -97,8 +101,8 @@ func wantItems(t *testing.T, s Sources, want ...string) []todoapi.TodoItem {
 func TestUnreadableStoresAreGaps(t *testing.T) {
 	t.Parallel()
 	s := emptySources(t, errors.New("cannot reach db:s3cret"))
-	s.ClusterPause = func() *api.ClusterPause { return &api.ClusterPause{Paused: true, Waiting: 3} }
-	s.setGroups(api.FailureGroups{Coverage: api.Coverage{Missing: []string{"node-2"}}})
+	s.ClusterPause = func() *pauseapi.ClusterPause { return &pauseapi.ClusterPause{Paused: true, Waiting: 3} }
+	s.setGroups(messageapi.FailureGroups{Coverage: api.Coverage{Missing: []string{"node-2"}}})
 	list := s.List(t.Context(), odb.Admin, content.Permission{})
 	var got []string
 	for _, gap := range list.Incomplete {
@@ -108,7 +112,7 @@ func TestUnreadableStoresAreGaps(t *testing.T) {
 	if !slices.Equal(got, want) || len(list.Items) != 1 || strings.Contains(fmt.Sprint(list), "s3cret") {
 		t.Errorf("got %+v, want the pause, no secret, and the gaps %q", list, want)
 	}
-	for _, partial := range []api.FailureGroups{{Partial: true}, {Total: 1}} {
+	for _, partial := range []messageapi.FailureGroups{{Partial: true}, {Total: 1}} {
 		s = emptySources(t, nil)
 		s.setGroups(partial)
 		if list := s.List(t.Context(), odb.Viewer, content.Permission{}); len(list.Incomplete) != 1 {
@@ -120,10 +124,10 @@ func TestUnreadableStoresAreGaps(t *testing.T) {
 func TestViewerGetsOnlyCounts(t *testing.T) {
 	t.Parallel()
 	s := emptySources(t, nil)
-	group := func(cause string, count int) api.FailureGroup {
-		return api.FailureGroup{Cause: cause, Count: count, First: start, Sample: api.Message{Service: "save", Error: "no customer MARK", Status: 502}}
+	group := func(cause string, count int) messageapi.FailureGroup {
+		return messageapi.FailureGroup{Cause: cause, Count: count, First: start, Sample: messageapi.Message{Service: "save", Error: "no customer MARK", Status: 502}}
 	}
-	s.setGroups(api.FailureGroups{Items: []api.FailureGroup{group("MARK1", 2), group("MARK2", 3)}})
+	s.setGroups(messageapi.FailureGroups{Items: []messageapi.FailureGroup{group("MARK1", 2), group("MARK2", 3)}})
 	s.JoinRequests = constant([]odb.JoinRequest{{Name: "MARK", State: odb.JoinWaiting}}, nil)
 	list := s.List(t.Context(), odb.Viewer, content.Permission{})
 	text, err := json.Marshal(list)
@@ -141,8 +145,8 @@ func TestListIsBoundedAndOrdered(t *testing.T) {
 		counts = append(counts, odb.WorkflowCount{WorkflowStatus: status, Runs: 1, Oldest: start.Add(-time.Duration(i))})
 	}
 	s.setCounts(counts...)
-	s.ListRuns = func(context.Context, workflowapi.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
-		return api.List[api.WorkflowRun]{Items: make([]api.WorkflowRun, 50)}, nil
+	s.ListRuns = func(context.Context, workflowapi.ListWorkflowRunsInput) (api.List[workflowapi.WorkflowRun], error) {
+		return api.List[workflowapi.WorkflowRun]{Items: make([]workflowapi.WorkflowRun, 50)}, nil
 	}
 	s.JoinRequests = constant([]odb.JoinRequest{{Name: "node-7", State: odb.JoinWaiting, Asked: start, Expires: start.Add(time.Hour)}}, nil)
 	list := s.List(t.Context(), odb.Admin, content.Permission{})
@@ -157,7 +161,9 @@ func TestListIsBoundedAndOrdered(t *testing.T) {
 func TestPausedClusterIsFirst(t *testing.T) {
 	t.Parallel()
 	s := emptySources(t, nil)
-	s.ClusterPause = func() *api.ClusterPause { return &api.ClusterPause{Paused: true, Since: start.Add(time.Minute)} }
+	s.ClusterPause = func() *pauseapi.ClusterPause {
+		return &pauseapi.ClusterPause{Paused: true, Since: start.Add(time.Minute)}
+	}
 	s.JoinRequests = constant([]odb.JoinRequest{{Name: "node-7", State: odb.JoinWaiting, Asked: start, Expires: start.Add(time.Hour)}}, nil)
 	if items := s.List(t.Context(), odb.Admin, content.Permission{}).Items; len(items) != 2 || items[0].Kind != todoapi.KindPaused {
 		t.Errorf("got %+v, want the pause before the deadline", items)
@@ -173,7 +179,7 @@ func TestOldestApprovalIsListedAmongMany(t *testing.T) {
 	s.Approvals = func(_ context.Context, q odb.WorkflowQuery, _ content.Permission) (found []workflow.Approval, _ error) {
 		for i := total - 1; i >= 0 && len(found) < q.Limit; i-- {
 			if at := start.Add(time.Duration(i) * time.Second); q.AfterStarted.IsZero() || at.Before(q.AfterStarted) {
-				run := api.WorkflowRunRef{Workflow: "buy", ID: fmt.Sprint(i)}
+				run := workflowapi.WorkflowRunRef{Workflow: "buy", ID: fmt.Sprint(i)}
 				found = append(found, workflow.Approval{Run: run, Text: "Use s3cret?", Signals: []string{"yes", "no"}, Since: at, Due: at.Add(time.Hour)})
 			}
 		}
@@ -205,15 +211,15 @@ func TestMessagesOfAnOutcomeAreNotListedAgain(t *testing.T) {
 	t.Parallel()
 	s := emptySources(t, nil)
 	s.Outcomes = unknownOutcomes(t).Unknown
-	held, other := api.Message{CID: "held", Service: "pay", Cause: "timeout"}, api.Message{CID: "other", Service: "pay", Cause: "timeout"}
-	s.setGroups(api.FailureGroups{Items: []api.FailureGroup{{Cause: "timeout", Count: 1, Sample: held}}})
+	held, other := messageapi.Message{CID: "held", Service: "pay", Cause: "timeout"}, messageapi.Message{CID: "other", Service: "pay", Cause: "timeout"}
+	s.setGroups(messageapi.FailureGroups{Items: []messageapi.FailureGroup{{Cause: "timeout", Count: 1, Sample: held}}})
 	wantItems(t, s, "outcome settle pay 1")
 
-	s.ListMessages = func(context.Context, api.MessageQuery, content.Permission) (api.Messages, error) {
-		return api.Messages{Items: []api.Message{held, other}}, nil
+	s.ListMessages = func(context.Context, messageapi.MessageQuery, content.Permission) (messageapi.Messages, error) {
+		return messageapi.Messages{Items: []messageapi.Message{held, other}}, nil
 	}
-	for _, sample := range []api.Message{held, other} {
-		s.setGroups(api.FailureGroups{Items: []api.FailureGroup{{Cause: "timeout", Count: 2, First: start, Sample: sample}}})
+	for _, sample := range []messageapi.Message{held, other} {
+		s.setGroups(messageapi.FailureGroups{Items: []messageapi.FailureGroup{{Cause: "timeout", Count: 2, First: start, Sample: sample}}})
 		item := wantItems(t, s, "outcome settle pay 1", "failed_messages resend pay 1")[1]
 		if len(item.Messages) != 1 || item.Messages[0].CID != "other" {
 			t.Errorf("with the sample %s, the messages are %+v, want only the other", sample.CID, item.Messages)
@@ -224,12 +230,12 @@ func TestMessagesOfAnOutcomeAreNotListedAgain(t *testing.T) {
 func TestReadOnlyConnectionNeedsNoCodeChange(t *testing.T) {
 	t.Parallel()
 	s := emptySources(t, nil)
-	sample := api.Message{Service: "set", Code: service.CodeArguments}
-	s.setGroups(api.FailureGroups{Items: []api.FailureGroup{{Cause: "arguments", Count: 1, Sample: sample}}})
+	sample := messageapi.Message{Service: "set", Code: service.CodeArguments}
+	s.setGroups(messageapi.FailureGroups{Items: []messageapi.FailureGroup{{Cause: "arguments", Count: 1, Sample: sample}}})
 	wantItems(t, s, "failed_messages fix set 1")
 
 	sample.Diagnosis = base.NewCause(base.CauseConnectionReadOnly)
-	s.setGroups(api.FailureGroups{Items: []api.FailureGroup{{Cause: "arguments", Count: 1, Sample: sample}}})
+	s.setGroups(messageapi.FailureGroups{Items: []messageapi.FailureGroup{{Cause: "arguments", Count: 1, Sample: sample}}})
 	wantItems(t, s, "failed_messages resend set 1")
 }
 

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
@@ -22,14 +22,14 @@ const maxMessagesRead = 1000
 func (l *listing) addFailedMessages(ctx context.Context) error {
 	groups := l.FailureGroups(ctx)
 	l.addGapOf(groups)
-	byService := map[string][]api.FailureGroup{}
+	byService := map[string][]messageapi.FailureGroup{}
 	for _, g := range groups.Items {
 		byService[g.Sample.Service] = append(byService[g.Sample.Service], g)
 	}
 	unknown, _ := l.unknown() //nolint:errcheck // addOutcomes reports it
 	l.stopped = l.stoppedQueues(ctx, groups.Items)
 	for name, ofService := range byService {
-		var byCause map[string][]api.Message
+		var byCause map[string][]messageapi.Message
 		if !samplesSuffice(ofService, unknown) {
 			read, err := l.readMessages(ctx, name)
 			if err != nil {
@@ -44,7 +44,7 @@ func (l *listing) addFailedMessages(ctx context.Context) error {
 	return nil
 }
 
-func (l *listing) addGapOf(groups api.FailureGroups) {
+func (l *listing) addGapOf(groups messageapi.FailureGroups) {
 	listed := 0
 	for _, g := range groups.Items {
 		listed += g.Count
@@ -65,7 +65,7 @@ func (l *listing) addGapOf(groups api.FailureGroups) {
 
 // samplesSuffice reports whether a service's messages that wait for an outcome are exactly the groups whose
 // sample does.
-func samplesSuffice(groups []api.FailureGroup, unknown outcomes.Unknown) bool {
+func samplesSuffice(groups []messageapi.FailureGroup, unknown outcomes.Unknown) bool {
 	expected := unknown.CountMessages(groups[0].Sample.Service)
 	waiting, single := 0, true
 	for _, g := range groups {
@@ -78,9 +78,9 @@ func samplesSuffice(groups []api.FailureGroup, unknown outcomes.Unknown) bool {
 }
 
 // readMessages returns the newest unresolved messages of a service by cause.
-func (l *listing) readMessages(ctx context.Context, name string) (map[string][]api.Message, error) {
-	page, err := l.ListMessages(ctx, api.MessageQuery{Service: name, Unresolved: true, Limit: maxMessagesRead}, l.permission)
-	byCause := map[string][]api.Message{}
+func (l *listing) readMessages(ctx context.Context, name string) (map[string][]messageapi.Message, error) {
+	page, err := l.ListMessages(ctx, messageapi.MessageQuery{Service: name, Unresolved: true, Limit: maxMessagesRead}, l.permission)
+	byCause := map[string][]messageapi.Message{}
 	for _, m := range page.Items {
 		byCause[m.Cause] = append(byCause[m.Cause], m)
 	}
@@ -88,7 +88,7 @@ func (l *listing) readMessages(ctx context.Context, name string) (map[string][]a
 }
 
 // addFailureGroup adds the messages of g that wait for no outcome. Those that were not read count like its sample.
-func (l *listing) addFailureGroup(g api.FailureGroup, read []api.Message, unknown outcomes.Unknown) {
+func (l *listing) addFailureGroup(g messageapi.FailureGroup, read []messageapi.Message, unknown outcomes.Unknown) {
 	own := slices.DeleteFunc(slices.Clone(read), unknown.Holds)
 	count := len(own)
 	if !unknown.Holds(g.Sample) {
@@ -126,7 +126,7 @@ func (l *listing) addFailureGroup(g api.FailureGroup, read []api.Message, unknow
 }
 
 // actionFor returns what makes a failed message succeed.
-func actionFor(m api.Message) string {
+func actionFor(m messageapi.Message) string {
 	inCode := []string{service.CodeInternal, service.CodeOutput, service.CodeStack, service.CodeMemory, service.CodeOperation, service.CodeArguments}
 	inData := []int{http.StatusBadRequest, http.StatusUnprocessableEntity}
 	unread := m.Transport == odb.TransportHTTP && m.Service == "" && !m.Input // such as a request that its node only forwarded

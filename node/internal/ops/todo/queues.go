@@ -4,22 +4,22 @@ import (
 	"context"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
 // stoppedQueues returns how many messages wait in the targets' queues that a failed message has stopped, by service.
 // It asks the nodes only if a queue has one.
-func (l *listing) stoppedQueues(ctx context.Context, groups []api.FailureGroup) map[string]int64 {
+func (l *listing) stoppedQueues(ctx context.Context, groups []messageapi.FailureGroup) map[string]int64 {
 	snap := l.Snapshot()
 	isQueue := func(channel string) bool {
 		spec, found := odb.Find[*odb.ChannelSpec](snap, "channel", channel)
 		return found && model.QueueOf(spec) != ""
 	}
-	if !slices.ContainsFunc(groups, func(g api.FailureGroup) bool { return isQueue(g.Sample.Channel) }) {
+	if !slices.ContainsFunc(groups, func(g messageapi.FailureGroup) bool { return isQueue(g.Sample.Channel) }) {
 		return nil
 	}
 	backlogs, _ := l.backlogs() //nolint:errcheck // addOrphanedBacklogs reports it

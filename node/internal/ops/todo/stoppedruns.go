@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/todoapi"
@@ -56,7 +55,7 @@ func (l *listing) addParkedRuns(ctx context.Context, group odb.WorkflowCount) er
 	if err != nil {
 		return err
 	}
-	own := slices.DeleteFunc(slices.Clone(runs), func(r api.WorkflowRun) bool { return waiting[r.ID] })
+	own := slices.DeleteFunc(slices.Clone(runs), func(r workflowapi.WorkflowRun) bool { return waiting[r.ID] })
 	if len(own) == 0 {
 		return nil
 	}
@@ -76,7 +75,7 @@ func parkedAction(group odb.WorkflowCount) string {
 	switch {
 	case group.Step == "": // the workflow's function cannot continue
 		return todoapi.ActionFix
-	case group.Reason == api.ParkedUnknown, group.Reason == api.ParkedTooLarge:
+	case group.Reason == workflowapi.ParkedUnknown, group.Reason == workflowapi.ParkedTooLarge:
 		return todoapi.ActionSettle
 	}
 	return todoapi.ActionRetry
@@ -88,7 +87,7 @@ func (l *listing) addFailedRuns(ctx context.Context, group odb.WorkflowCount, ha
 		return err
 	}
 	item := itemOfRuns(group, todoapi.KindFailedRuns, todoapi.ActionRerun)
-	item.Runs = listedRuns(slices.DeleteFunc(runs, func(r api.WorkflowRun) bool { return r.Reason != "" }))
+	item.Runs = listedRuns(slices.DeleteFunc(runs, func(r workflowapi.WorkflowRun) bool { return r.Reason != "" }))
 	item.NotDeployed = l.needsNewName(item)
 	restored, restoreErr := l.RestoredAt(ctx)
 	item.Restored = item.Since.Before(restored)
@@ -114,7 +113,7 @@ func (l *listing) errorOfRun(ctx context.Context, workflow, id string) (string, 
 // needsNewName reports whether an item's runs can continue only under another workflow's name.
 func (l *listing) needsNewName(item todoapi.TodoItem) bool {
 	_, deployed := l.Snapshot().Get("service", item.Service)
-	return !deployed && slices.ContainsFunc(item.Runs, func(r todoapi.TodoRun) bool { return slices.Contains(r.Actions, api.RunMigrate) })
+	return !deployed && slices.ContainsFunc(item.Runs, func(r todoapi.TodoRun) bool { return slices.Contains(r.Actions, workflowapi.RunMigrate) })
 }
 
 func (l *listing) addPausedRuns(ctx context.Context, group odb.WorkflowCount) error {
@@ -130,7 +129,7 @@ func (l *listing) addPausedRuns(ctx context.Context, group odb.WorkflowCount) er
 }
 
 // readRuns returns the newest runs of a group, with up to extra more than an item lists.
-func (l *listing) readRuns(ctx context.Context, group odb.WorkflowCount, extra int) ([]api.WorkflowRun, error) {
+func (l *listing) readRuns(ctx context.Context, group odb.WorkflowCount, extra int) ([]workflowapi.WorkflowRun, error) {
 	page, err := l.ListRuns(ctx, workflowapi.ListWorkflowRunsInput{
 		Workflow: group.Workflow,
 		State:    string(group.State),
@@ -139,12 +138,12 @@ func (l *listing) readRuns(ctx context.Context, group odb.WorkflowCount, extra i
 		Limit:    wire.Limit(min(todoapi.MaxEntries+extra, maxRunsRead)),
 	})
 	if group.State == odb.WorkflowParked { // an empty step does not restrict the query
-		page.Items = slices.DeleteFunc(page.Items, func(r api.WorkflowRun) bool { return r.Step != group.Step })
+		page.Items = slices.DeleteFunc(page.Items, func(r workflowapi.WorkflowRun) bool { return r.Step != group.Step })
 	}
 	return page.Items, err
 }
 
-func listedRuns(runs []api.WorkflowRun) (out []todoapi.TodoRun) {
+func listedRuns(runs []workflowapi.WorkflowRun) (out []todoapi.TodoRun) {
 	for _, r := range runs[:min(len(runs), todoapi.MaxEntries)] {
 		out = append(out, todoapi.TodoRun{
 			ID:      r.ID,

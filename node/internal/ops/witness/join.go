@@ -18,7 +18,10 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/joinapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/atomicfile"
 )
@@ -28,10 +31,10 @@ const file = "witness.json"
 
 // settled is what that file has.
 type settled struct {
-	Name    string               `json:"name"`
-	Listen  string               `json:"listen"`  // host:port
-	Address string               `json:"address"` // by which the nodes reach it
-	Cluster client.WitnessAnswer `json:"cluster"`
+	Name    string                `json:"name"`
+	Listen  string                `json:"listen"`  // host:port
+	Address string                `json:"address"` // by which the nodes reach it
+	Cluster joinapi.WitnessAnswer `json:"cluster"`
 }
 
 // Config says how to become a witness.
@@ -68,7 +71,7 @@ func Join(ctx context.Context, cfg Config) error {
 		return err
 	}
 	s := settled{Name: cfg.Name, Listen: cfg.Listen, Address: cfg.Address}
-	in := client.WitnessAsk{Token: token.ID, Secret: token.Secret, Name: cfg.Name}
+	in := joinapi.WitnessAsk{Token: token.ID, Secret: token.Secret, Name: cfg.Name}
 	if in.Request, err = id.Request(cfg.Name, nil); err != nil {
 		return err
 	}
@@ -126,10 +129,10 @@ func addressFor(cfg Config, node string) (string, error) {
 }
 
 // ask asks one node, which must prove that an authority has certified it.
-func ask(ctx context.Context, now func() time.Time, address, ca string, in client.WitnessAsk) (client.WitnessAnswer, error) {
+func ask(ctx context.Context, now func() time.Time, address, ca string, in joinapi.WitnessAsk) (joinapi.WitnessAnswer, error) {
 	conf, err := cluster.PinnedTLSAt(now, ca, func(*x509.Certificate) {})
 	if err != nil {
-		return client.WitnessAnswer{}, err
+		return joinapi.WitnessAnswer{}, err
 	}
 	transport := &http.Transport{TLSClientConfig: conf, ForceAttemptHTTP2: true}
 	defer transport.CloseIdleConnections()
@@ -138,10 +141,10 @@ func ask(ctx context.Context, now func() time.Time, address, ca string, in clien
 		HTTP: &http.Client{Timeout: 30 * time.Second, Transport: transport},
 	})
 	if err != nil {
-		return client.WitnessAnswer{}, err
+		return joinapi.WitnessAnswer{}, err
 	}
 	defer c.Close()
-	return c.Witness(ctx, in)
+	return c.Call(ctx, joinapi.JoinAsWitness, wire.WithBody(in))
 }
 
 func (s *settled) keep(dir string) error {
@@ -160,7 +163,7 @@ var ErrRemoved = errors.New("this witness is no longer part of the cluster: it w
 
 // renew gets another certificate, and what else has changed, from the first node that answers.
 func (s *settled) renew(ctx context.Context, id *cluster.Identity, now func() time.Time) error {
-	in := client.WitnessAsk{Name: s.Name, Address: s.Address}
+	in := joinapi.WitnessAsk{Name: s.Name, Address: s.Address}
 	var err error
 	if in.Request, err = id.Request(s.Name, nil); err != nil {
 		return err
@@ -176,7 +179,7 @@ func (s *settled) renew(ctx context.Context, id *cluster.Identity, now func() ti
 				s.Cluster = answer
 				return nil
 			}
-			if p, ok := errors.AsType[*client.Problem](err); ok && p.Status == http.StatusForbidden {
+			if p, ok := errors.AsType[*api.Problem](err); ok && p.Status == http.StatusForbidden {
 				err = ErrRemoved // unless another node accepts it: this one may be outdated
 			}
 			errs = append(errs, fmt.Errorf("%s: %w", cmp.Or(n.Name, n.ID), err))

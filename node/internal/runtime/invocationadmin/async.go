@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/invocationapi"
 	"signalbox.internal/odb"
 )
 
@@ -42,7 +43,7 @@ type outcomes struct {
 }
 
 type outcome struct {
-	api.Invocation
+	invocationapi.Invocation
 	account string
 }
 
@@ -68,7 +69,7 @@ func (o *outcomes) begin(cid, name, account string) (*outcome, error) {
 		return nil, endpoint.Reject(http.StatusConflict, api.CodeConflict, "a call with correlation ID %s already exists", cid)
 	}
 	o.forget()
-	one := &outcome{Invocation: api.Invocation{CID: cid, Service: name, State: "running", Started: o.now().UTC()}, account: account}
+	one := &outcome{Invocation: invocationapi.Invocation{CID: cid, Service: name, State: "running", Started: o.now().UTC()}, account: account}
 	o.byCID[cid] = one
 	o.order = append(o.order, cid)
 	o.under++
@@ -116,16 +117,16 @@ func (o *outcomes) finish(one *outcome, answer wire.Raw, status int, failure *ap
 
 // look returns the state of a call to its caller, and to developers with the permission. foreign means that
 // another account has started it.
-func (o *outcomes) look(cid string, who endpoint.Caller, permission content.Permission) (seen api.Invocation, foreign, ok bool) {
+func (o *outcomes) look(cid string, who endpoint.Caller, permission content.Permission) (seen invocationapi.Invocation, foreign, ok bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
 	one, ok := o.byCID[cid]
 	if !ok {
-		return api.Invocation{}, false, false
+		return invocationapi.Invocation{}, false, false
 	}
 	foreign = one.account != who.Account
 	if foreign && (!who.Role.Includes(odb.Developer) || !permission.Granted()) { // its result is content
-		return api.Invocation{}, false, false
+		return invocationapi.Invocation{}, false, false
 	}
 	seen = one.Invocation
 	if p := seen.Problem; p != nil && who.Role.Level() < odb.Developer.Level() {
@@ -137,11 +138,11 @@ func (o *outcomes) look(cid string, who endpoint.Caller, permission content.Perm
 }
 
 // showInvocation tells how a call ended that was started without waiting for it.
-func (h *Handlers) showInvocation(c *endpoint.Call, in wire.ID) (api.Invocation, error) {
+func (h *Handlers) showInvocation(c *endpoint.Call, in wire.ID) (invocationapi.Invocation, error) {
 	cid := in.ID
 	seen, foreign, ok := h.outcomes.look(cid, c.Caller, c.Content())
 	if !ok {
-		return api.Invocation{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound,
+		return invocationapi.Invocation{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound,
 			"call %.64q not found on this node for your account: results are retained for %v on the node that ran the call; see its log for older calls", cid, outcomeLife)
 	}
 	c.Notes.Looked = foreign
@@ -172,7 +173,7 @@ func (h *Handlers) invokeLater(c *endpoint.Call, run *service.Call) (wire.Raw, e
 		}
 		h.outcomes.finish(one, answer, status, failure)
 	}()
-	started, err := endpoint.Marshal(api.Started{CID: run.CID, Service: run.Service})
+	started, err := endpoint.Marshal(invocationapi.Started{CID: run.CID, Service: run.Service})
 	return wire.Raw{ContentType: "application/json", Body: started}, err
 }
 

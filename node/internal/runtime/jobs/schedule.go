@@ -12,11 +12,11 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"
 	"signalbox.internal/scheduler/crew"
@@ -184,7 +184,7 @@ func (s *Schedule) Handle(mux *http.ServeMux) {
 	mux.HandleFunc("POST "+decidePath, peer.Take(func(ctx context.Context, d scheduler.Decision) (bool, error) {
 		return s.scheduler.Decide(ctx, d), nil
 	}))
-	mux.HandleFunc("GET /schedule", peer.Tell(func(context.Context) api.Schedule { return s.own() }))
+	mux.HandleFunc("GET /schedule", peer.Tell(func(context.Context) jobapi.Schedule { return s.own() }))
 }
 
 // Nudge has the leader look at once for what people want.

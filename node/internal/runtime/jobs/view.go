@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb/timetable"
 )
 
@@ -21,7 +21,7 @@ func (s *Schedule) Leader() (name string, term int64) {
 func (s *Schedule) LastTick(ctx context.Context) time.Time { return s.Schedule(ctx).LastTick }
 
 // Schedule tells how the scheduler of the cluster stands: the leader is asked.
-func (s *Schedule) Schedule(ctx context.Context) api.Schedule {
+func (s *Schedule) Schedule(ctx context.Context) jobapi.Schedule {
 	out := s.own()
 	if s.scheduler.Status().Leads {
 		return out
@@ -32,7 +32,7 @@ func (s *Schedule) Schedule(ctx context.Context) api.Schedule {
 	}
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
 	defer cancel()
-	var told api.Schedule
+	var told jobapi.Schedule
 	if err := s.cfg.Peers.Ask(ctx, v, "/schedule", nil, &told); err != nil {
 		out.State, out.Why = stateLate, "the leader does not respond: "+err.Error()
 		return out
@@ -48,15 +48,15 @@ const (
 )
 
 // own tells how the schedule stands as far as this node knows.
-func (s *Schedule) own() api.Schedule {
+func (s *Schedule) own() jobapi.Schedule {
 	now := s.scheduler.Status()
-	out := api.Schedule{
+	out := jobapi.Schedule{
 		Leader: now.Leader, Term: now.Term, Since: now.Since.UTC(), State: stateUp, Candidates: s.candidates(),
 		LastTick: now.LastTick.UTC(), Until: now.Until.UTC(), Waiting: now.Waiting, Running: now.Running,
 		DelayP50MS: milliseconds(now.Delays.P50), DelayP99MS: milliseconds(now.Delays.P99), ClockOffMS: milliseconds(now.ClockOff),
 	}
 	for _, own := range s.cfg.Own {
-		h := api.Housekeeper{Name: own.Name, Does: own.Does}
+		h := jobapi.Housekeeper{Name: own.Name, Does: own.Does}
 		if table, faults := timetable.New(own.Rule); len(faults) == 0 {
 			next, _ := table.Next(s.cfg.Clock().Add(-now.ClockOff))
 			h.Next = next.UTC()

@@ -9,9 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // A file's message ID has its modification time, which a copy of the folder rounds or replaces. A file without a run is
@@ -127,10 +127,10 @@ func (l *Ledger) hasOwnRun(ctx context.Context, a *attempt) (bool, error) {
 // hasFailed reports whether the message log shows that a run's file has used its attempts. Without the log, the run
 // counts as interrupted, which repeats nothing.
 func (l *Ledger) hasFailed(ctx context.Context, h *header) bool {
-	found, err := l.cfg.Messages().List(ctx, api.MessageQuery{CID: h.CID, Service: h.Service}, content.Permission{})
-	return err == nil && slices.ContainsFunc(found.Items, func(m api.Message) bool {
+	found, err := l.cfg.Messages().List(ctx, messageapi.MessageQuery{CID: h.CID, Service: h.Service}, content.Permission{})
+	return err == nil && slices.ContainsFunc(found.Items, func(m messageapi.Message) bool {
 		isFile := m.Records == "" && m.DeadLetter == ""
-		return isFile && (m.State == api.MessageFailed || m.State == api.MessageResolved)
+		return isFile && (m.State == messageapi.MessageFailed || m.State == messageapi.MessageResolved)
 	})
 }
 

@@ -13,10 +13,10 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -259,14 +259,14 @@ func (l *Ledger) replace(ctx context.Context, a *attempt, r rejection) error {
 	if err := first.Replace(ctx, d.message); err != nil {
 		return err
 	}
-	return l.remove(ctx, claims[1:], api.Resent{Outcome: api.ResolvedByDiscard})
+	return l.remove(ctx, claims[1:], messageapi.Resent{Outcome: messageapi.ResolvedByDiscard})
 }
 
 func (l *Ledger) resolve(ctx context.Context, a *attempt, claims []*deadletter.Claim) error {
-	return l.remove(ctx, claims, api.Resent{Outcome: "done", CID: a.origin.CID})
+	return l.remove(ctx, claims, messageapi.Resent{Outcome: "done", CID: a.origin.CID})
 }
 
-func (l *Ledger) remove(ctx context.Context, claims []*deadletter.Claim, result api.Resent) error {
+func (l *Ledger) remove(ctx context.Context, claims []*deadletter.Claim, result messageapi.Resent) error {
 	for _, c := range claims {
 		if err := c.Remove(ctx); err != nil {
 			return err

@@ -6,9 +6,9 @@ import (
 	"errors"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 const maxUnfinished = 20
@@ -61,13 +61,13 @@ func (l *Ledger) Unfinished(ctx context.Context, integration string) (runs []int
 // belongs to its channel.
 func (l *Ledger) mayRepeat(ctx context.Context, h *header, state string) bool {
 	if h.CID != "" {
-		found, err := l.cfg.Messages().List(ctx, api.MessageQuery{CID: h.CID, Service: h.Service}, content.Permission{})
+		found, err := l.cfg.Messages().List(ctx, messageapi.MessageQuery{CID: h.CID, Service: h.Service}, content.Permission{})
 		if err != nil {
 			return true
 		}
 		if len(found.Items) > 0 {
-			return slices.ContainsFunc(found.Items, func(m api.Message) bool {
-				return m.DeadLetter == "" && (m.State == api.MessageFailed || m.State == api.MessageRetrying)
+			return slices.ContainsFunc(found.Items, func(m messageapi.Message) bool {
+				return m.DeadLetter == "" && (m.State == messageapi.MessageFailed || m.State == messageapi.MessageRetrying)
 			})
 		}
 	}

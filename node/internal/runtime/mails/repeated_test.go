@@ -11,7 +11,6 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/platform/mailoutcome"
@@ -19,6 +18,7 @@ import (
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/outcomes/outcomestest"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
@@ -39,7 +39,7 @@ func newInbox(t *testing.T) *inbox {
 }
 
 // listLost waits until a store lists so many unknown outcomes.
-func listLost(t *testing.T, l *outcomes.Store, want int) (lost []api.OnceRecord) {
+func listLost(t *testing.T, l *outcomes.Store, want int) (lost []outcomeapi.OnceRecord) {
 	t.Helper()
 	testkit.Eventually(t, fmt.Sprintf("%d unknown outcomes are listed", want), func() bool {
 		page, err := l.List(t.Context(), outcomeapi.ListOnceInput{Lost: true, Limit: 10}, content.For(odb.Admin, odb.Admin))
@@ -102,7 +102,7 @@ func (c mailCall) end(failed bool) { c.tracker.End(c.context(), failed) }
 func (b *inbox) settle() {
 	b.t.Helper()
 	lost := listLost(b.t, b.store, 1)[0]
-	if _, err := b.store.Settle(b.t.Context(), api.OnceDecision{Key: lost.Key, Version: lost.Version}); err != nil {
+	if _, err := b.store.Settle(b.t.Context(), outcomeapi.OnceDecision{Key: lost.Key, Version: lost.Version}); err != nil {
 		b.t.Fatal(err)
 	}
 }
@@ -236,7 +236,7 @@ func TestStoredErrorsOfMailsAreNoDeviceWrites(t *testing.T) {
 	b := newInbox(t)
 	c := b.deliver("").mail("a", unconfirmed)
 	c.end(true)
-	m := api.Message{CID: c.call.CID, Service: "s", Source: "m", At: time.Now(), Status: http.StatusFailedDependency, Code: service.CodeOutgoing, Error: "any text"}
+	m := messageapi.Message{CID: c.call.CID, Service: "s", Source: "m", At: time.Now(), Status: http.StatusFailedDependency, Code: service.CodeOutgoing, Error: "any text"}
 	wantNoWarning := func(bulk bool) {
 		t.Helper()
 		if warning, err := b.store.CheckResend(t.Context(), m, bulk); warning != "" || err != nil {

@@ -8,14 +8,15 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
 // commit stores a decision about o. If the operation has run since an earlier decision, in must name the
 // version: its operator may have examined the earlier attempt.
-func (s *Store) commit(ctx context.Context, op string, in api.OnceDecision, o odb.Once, changes []odb.OnceChange) error {
+func (s *Store) commit(ctx context.Context, op string, in outcomeapi.OnceDecision, o odb.Once, changes []odb.OnceChange) error {
 	marker := odb.Once{Key: decidedPrefix + digest(in.Key), Holder: odb.NewID(), State: odb.OnceDone, Left: DefaultKeep}
 	if r := s.describe(o); in.Version != r.Version && !strings.HasPrefix(r.Version, decidedMark) {
 		earlier, err := s.get(ctx, marker.Key)
@@ -30,12 +31,12 @@ func (s *Store) commit(ctx context.Context, op string, in api.OnceDecision, o od
 }
 
 // CheckAdvice tells an operator how to decide the latest attempt of an operation.
-func CheckAdvice(r api.OnceRecord) string {
+func CheckAdvice(r outcomeapi.OnceRecord) string {
 	return fmt.Sprintf("check the remote system for the attempt at %s, then decide that attempt (--version %s)", r.At.UTC().Format(time.RFC3339), r.Version)
 }
 
 // reportUnknown returns an error for each unknown outcome that the resent messages have caused.
-func (d Decision) reportUnknown(ctx context.Context, resent []api.Resent) error {
+func (d Decision) reportUnknown(ctx context.Context, resent []messageapi.Resent) error {
 	s := d.store
 	all, err := s.lost(ctx)
 	own, ownErr := s.get(ctx, d.key) // its claim may not have expired yet
@@ -44,7 +45,7 @@ func (d Decision) reportUnknown(ctx context.Context, resent []api.Resent) error 
 		r := s.describe(o)
 		at := r.At.UTC().Format(time.RFC3339)
 		switch {
-		case o.State == odb.OnceDone, detailsOf(o).Write != "", r.CID == "", !slices.ContainsFunc(resent, func(m api.Resent) bool { return m.CID == r.CID }):
+		case o.State == odb.OnceDone, detailsOf(o).Write != "", r.CID == "", !slices.ContainsFunc(resent, func(m messageapi.Resent) bool { return m.CID == r.CID }):
 		case detailsOf(o).Held != "":
 			problems = append(problems, notice(r.Cause, "%s needs a decision: %s", r.Key, r.Warning))
 		case o.Key == d.key:

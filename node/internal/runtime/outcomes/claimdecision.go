@@ -4,8 +4,8 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
@@ -39,7 +39,7 @@ func (s *Store) releasedClaim(ctx context.Context, o odb.Once) []byte {
 }
 
 // settleClaim stores the result that an operator has given for o. With null, the result is not available.
-func (s *Store) settleClaim(ctx context.Context, in api.OnceDecision, o odb.Once, result []byte) (Decision, error) {
+func (s *Store) settleClaim(ctx context.Context, in outcomeapi.OnceDecision, o odb.Once, result []byte) (Decision, error) {
 	const op = "settle"
 	if o.State == odb.OnceDone && !in.Force {
 		return Decision{}, odb.Errorf(odb.Conflict, op, in.Key, "it has already completed, or another operator has settled or released it")

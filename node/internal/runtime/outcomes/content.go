@@ -83,7 +83,7 @@ func (s *Store) channelName(id string) string {
 }
 
 // show is [Store.describe] with the business keys and, if p grants them, the written values.
-func (s *Store) show(ctx context.Context, o odb.Once, p content.Permission) api.OnceRecord {
+func (s *Store) show(ctx context.Context, o odb.Once, p content.Permission) outcomeapi.OnceRecord {
 	r := s.describe(o)
 	if result, _ := s.decryptResult(ctx, o); result != nil { //nolint:errcheck // then it has no warning
 		r.Warning, r.Cause = resultWarning(result)

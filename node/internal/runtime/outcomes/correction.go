@@ -6,8 +6,8 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -55,14 +55,14 @@ func (s *Store) correctionOf(ctx context.Context, d details) *correction {
 }
 
 // resend resends messages, with the correction if the decision was about one.
-func (d Decision) resend(ctx context.Context, log Messages, ids []string, account string, p content.Permission) (api.ResentMessages, error) {
-	in := api.Resend{IDs: ids, Key: odb.NewID(), SkipResolved: true}
+func (d Decision) resend(ctx context.Context, log Messages, ids []string, account string, p content.Permission) (messageapi.ResentMessages, error) {
+	in := messageapi.Resend{IDs: ids, Key: odb.NewID(), SkipResolved: true}
 	if d.correction == nil {
 		return log.Resend(ctx, in, account, content.Permission{})
 	}
 	const advice = "discard the message if the receiver has the correction, or correct it again"
 	if d.correction.input == nil {
-		return api.ResentMessages{}, fmt.Errorf("message %s was not resent, because its correction is unavailable; %s", ids[0], advice)
+		return messageapi.ResentMessages{}, fmt.Errorf("message %s was not resent, because its correction is unavailable; %s", ids[0], advice)
 	}
 	in.Input = d.correction.input
 	out, err := log.Resend(ctx, in, account, p)

@@ -8,7 +8,7 @@ import (
 	"maps"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -91,8 +91,8 @@ func (t *Tracker) InterruptedCorrection(ctx context.Context) *Effect {
 
 // CheckOriginal returns an error if m must not be resent unchanged, because a correction of it may have taken effect.
 // Without the ODB, a message that needs no ODB gets only a warning.
-func (s *Store) CheckOriginal(ctx context.Context, m api.Message) (warning string, err error) {
-	if m.Resolved || m.State == api.MessageDone {
+func (s *Store) CheckOriginal(ctx context.Context, m messageapi.Message) (warning string, err error) {
+	if m.Resolved || m.State == messageapi.MessageDone {
 		return "", nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, odbWait)

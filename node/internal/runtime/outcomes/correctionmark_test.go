@@ -4,9 +4,9 @@ import (
 	"errors"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func TestCrashDuringACorrectionGuardsTheOriginal(t *testing.T) {
@@ -29,7 +29,7 @@ func TestCrashDuringACorrectionGuardsTheOriginal(t *testing.T) {
 			return newStore(db, t.TempDir()).Track(c).(*Tracker)
 		}
 		checkOnOtherNode := func() error {
-			_, err := newStore(db, t.TempDir()).CheckOriginal(ctx, api.Message{CID: name, Service: "s", Source: "m"})
+			_, err := newStore(db, t.TempDir()).CheckOriginal(ctx, messageapi.Message{CID: name, Service: "s", Source: "m"})
 			return err
 		}
 		failed := correct()

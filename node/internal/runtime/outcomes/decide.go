@@ -11,21 +11,22 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
 // Messages lists and resends the cluster's messages; *failures.Manager implements it.
 type Messages interface {
-	List(ctx context.Context, q api.MessageQuery, permission content.Permission) (api.Messages, error)
-	Resend(ctx context.Context, in api.Resend, account string, permission content.Permission) (api.ResentMessages, error)
+	List(ctx context.Context, q messageapi.MessageQuery, permission content.Permission) (messageapi.Messages, error)
+	Resend(ctx context.Context, in messageapi.Resend, account string, permission content.Permission) (messageapi.ResentMessages, error)
 }
 
 // Decision is a stored decision whose messages can continue.
 type Decision struct {
-	Record api.OnceRecord // as it was before
+	Record outcomeapi.OnceRecord // as it was before
 
 	store   *Store
 	key     string // not masked
@@ -40,7 +41,7 @@ type Decision struct {
 
 // Settle records that an operation with an unknown outcome happened. The error is Conflict if the outcome is known,
 // unless in.Force replaces the result of ctx.once.
-func (s *Store) Settle(ctx context.Context, in api.OnceDecision) (Decision, error) {
+func (s *Store) Settle(ctx context.Context, in outcomeapi.OnceDecision) (Decision, error) {
 	const op = "settle"
 	if isEffect(in.Key) {
 		return s.decideEffect(ctx, op, in, true)
@@ -96,7 +97,7 @@ func (s *Store) replaceResult(ctx context.Context, o odb.Once, result []byte) (D
 
 // Release records that an operation did not happen. Unless in.Force is set, a result causes a Conflict,
 // because another operator's decision may have led to it. A response that asks for a retry does not.
-func (s *Store) Release(ctx context.Context, in api.OnceDecision) (Decision, error) {
+func (s *Store) Release(ctx context.Context, in outcomeapi.OnceDecision) (Decision, error) {
 	const op = "release"
 	if len(in.Result) > 0 {
 		return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "an operation that did not happen has no result; settle the key to store one")
@@ -118,7 +119,7 @@ func (s *Store) Release(ctx context.Context, in api.OnceDecision) (Decision, err
 }
 
 // release releases o and the retained copies of its result. err is NotFound if only copies can exist.
-func (s *Store) release(ctx context.Context, in api.OnceDecision, o odb.Once, err error) (Decision, error) {
+func (s *Store) release(ctx context.Context, in outcomeapi.OnceDecision, o odb.Once, err error) (Decision, error) {
 	const op = "release"
 	out, results := Decision{Record: s.describe(o), store: s, key: in.Key, waiting: detailsOf(o).Messages}, []odb.Once{}
 	changes, writesErr := s.writesOf(ctx, op, in.Key)
@@ -167,7 +168,7 @@ func (s *Store) release(ctx context.Context, in api.OnceDecision, o odb.Once, er
 
 // undecided returns the record that a decision refers to, unless it is running or has changed. It replaces
 // a masked key with the stored one.
-func (s *Store) undecided(ctx context.Context, op string, in *api.OnceDecision) (odb.Once, error) {
+func (s *Store) undecided(ctx context.Context, op string, in *outcomeapi.OnceDecision) (odb.Once, error) {
 	if in.Key == "" {
 		return odb.Once{}, odb.Errorf(odb.Invalid, op, "", "a key is required")
 	}
@@ -196,7 +197,7 @@ func (s *Store) decided(o odb.Once) odb.Once {
 
 // Continue resends the unresolved messages that had failed on the record. The error says why some were not resent,
 // and which outcomes the others have left unknown. Resending a correction requires p.
-func (d Decision) Continue(ctx context.Context, log Messages, account string, p content.Permission) ([]api.Resent, error) {
+func (d Decision) Continue(ctx context.Context, log Messages, account string, p content.Permission) ([]messageapi.Resent, error) {
 	ids, err := d.unlisted(ctx, log)
 	problems := []error{d.note, err}
 	for i, ref := range d.waiting {
@@ -206,7 +207,7 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string, p 
 		if !ref.Resend || ref.Run != "" {
 			continue
 		}
-		err := eachUnresolved(ctx, log, ref.CID, func(m api.Message) {
+		err := eachUnresolved(ctx, log, ref.CID, func(m messageapi.Message) {
 			if !ref.matches(m) || slices.Contains(ids, m.ID) {
 				return
 			}
@@ -244,7 +245,7 @@ func (d Decision) unlisted(ctx context.Context, log Messages) (ids []string, err
 	if d.Record.Service != "" || isWrite(d.key) {
 		return nil, nil
 	}
-	err = eachUnresolved(ctx, log, "", func(m api.Message) {
+	err = eachUnresolved(ctx, log, "", func(m messageapi.Message) {
 		if len(ids) < maxListed && m.Code == codeLost && strings.Contains(m.Error, "the operation "+d.key+" started on ") {
 			ids = append(ids, m.ID)
 		}
@@ -258,9 +259,9 @@ func (d Decision) unlisted(ctx context.Context, log Messages) (ids []string, err
 var errIncomplete = errors.New("not all messages could be searched")
 
 // eachUnresolved visits the unresolved messages, with a correlation ID unless it is empty.
-func eachUnresolved(ctx context.Context, log Messages, cid string, visit func(api.Message)) error {
+func eachUnresolved(ctx context.Context, log Messages, cid string, visit func(messageapi.Message)) error {
 	var incomplete error
-	for q := (api.MessageQuery{CID: cid, Unresolved: true, Limit: 1000}); ; {
+	for q := (messageapi.MessageQuery{CID: cid, Unresolved: true, Limit: 1000}); ; {
 		page, err := log.List(ctx, q, content.Permission{})
 		for _, m := range page.Items {
 			visit(m)

@@ -54,7 +54,7 @@ type Progress struct {
 
 // Question is what an operator sees of an [Effect]. It must not contain content.
 type Question struct {
-	Kind      string      `json:"kind"` // see [api.OnceRecord]
+	Kind      string      `json:"kind"` // see [outcomeapi.OnceRecord]
 	Warning   base.Notice `json:"warning"`
 	Unawaited base.Notice `json:"unawaited"`           // follows a release that has resent no message
 	NoResend  bool        `json:"no_resend,omitempty"` // after a release, the unchanged message would fail again

@@ -3,12 +3,12 @@ package outcomes
 import (
 	"context"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
 // decideEffect records whether the open intent of an effect has happened.
-func (s *Store) decideEffect(ctx context.Context, op string, in api.OnceDecision, happened bool) (Decision, error) {
+func (s *Store) decideEffect(ctx context.Context, op string, in outcomeapi.OnceDecision, happened bool) (Decision, error) {
 	if len(in.Result) > 0 && string(in.Result) != "null" {
 		return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "this operation has no result; omit it")
 	}

@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -121,7 +122,7 @@ func TestWrittenValuesAreEncryptedAndNeedThePermission(t *testing.T) {
 	writePins(t.Context(), s, service.WriteUnknown)
 	wantEncrypted(t, s)
 	wantPinFor(t, s)
-	d, err := s.Settle(t.Context(), api.OnceDecision{Key: listLost(t, s, 1)[0].Key})
+	d, err := s.Settle(t.Context(), outcomeapi.OnceDecision{Key: listLost(t, s, 1)[0].Key})
 	if err != nil || strings.Contains(fmt.Sprint(d.Record), pin) {
 		t.Errorf("decided %+v, %v", d.Record, err)
 	}
@@ -153,9 +154,9 @@ func TestEveryWarningHidesItsWrites(t *testing.T) {
 
 func TestMessageSettingsHideWrittenValues(t *testing.T) {
 	admin := content.For(odb.Admin, odb.Admin)
-	for name, rule := range map[string]api.ContentRule{"content=none": {Hidden: true}, "redact": {Redact: []string{"pin"}}} {
+	for name, rule := range map[string]workflowapi.ContentRule{"content=none": {Hidden: true}, "redact": {Redact: []string{"pin"}}} {
 		t.Run(name, func(t *testing.T) {
-			hide := func(string) api.ContentRule { return rule }
+			hide := func(string) workflowapi.ContentRule { return rule }
 			later := newStore(openODB(t), t.TempDir())
 			writePins(t.Context(), later, service.WriteUnknown)
 			show := later.cfg.ContentRule
@@ -266,7 +267,7 @@ func TestWritesAreNotRepeatedWithoutTheKey(t *testing.T) {
 		t.Errorf("changed %d records and found %d unreadable ones: %v", changed, unreadable, err)
 	}
 	wantPinFor(t, writer)
-	_, err := s.Settle(ctx, api.OnceDecision{Key: listLost(t, s, 1)[0].Key})
+	_, err := s.Settle(ctx, outcomeapi.OnceDecision{Key: listLost(t, s, 1)[0].Key})
 	mustSucceed(t, err)
 	if sent, err := writePins(ctx, s, service.WriteExecuted); sent != 0 || !strings.Contains(fmt.Sprint(err), "cannot decrypt") {
 		t.Errorf("after the decision, sent %d writes: %v", sent, err)

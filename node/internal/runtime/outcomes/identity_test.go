@@ -4,8 +4,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func request(cid, id string) *service.Call {
@@ -23,7 +23,7 @@ func TestWritesBelongToTheRequestNotToItsCorrelationID(t *testing.T) {
 		t.Error("the sender's retry has repeated a write whose outcome is unknown")
 	}
 	for id, waits := range map[string]bool{"a": true, "b": false} {
-		if _, err := s.CheckResend(ctx, api.Message{CID: "shared", Service: "s", Request: id}, false); (err != nil) != waits {
+		if _, err := s.CheckResend(ctx, messageapi.Message{CID: "shared", Service: "s", Request: id}, false); (err != nil) != waits {
 			t.Errorf("resend of %s: got %v, want an error: %t", id, err, waits)
 		}
 	}

@@ -5,9 +5,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
@@ -59,7 +60,7 @@ func TestReplaySkipsOnlyTheSameWrite(t *testing.T) {
 			if step.decision == "release" {
 				decide = s.Release
 			}
-			if _, err := decide(t.Context(), api.OnceDecision{Key: listLost(t, s, 1)[0].Key}); err != nil {
+			if _, err := decide(t.Context(), outcomeapi.OnceDecision{Key: listLost(t, s, 1)[0].Key}); err != nil {
 				t.Fatal(name, err)
 			}
 			if sent := writeAll(t, s, resendOf(c), step.writes); sent != step.sent {
@@ -89,7 +90,7 @@ func stripJournals(t *testing.T, s *Store) {
 func TestUnlistedMessagesContinue(t *testing.T) {
 	var log fixedLog
 	for _, key := range []string{"k", "k2"} {
-		log.page.Items = append(log.page.Items, api.Message{ID: key, Code: "once.lost", Error: "the operation " + key + " started on node n"})
+		log.page.Items = append(log.page.Items, messageapi.Message{ID: key, Code: "once.lost", Error: "the operation " + key + " started on node n"})
 	}
 	d := Decision{store: newStore(openODB(t), t.TempDir()), key: "k"}
 	if resent, err := d.Continue(t.Context(), log, "", content.Permission{}); len(resent) != 1 || err != nil {
@@ -102,7 +103,7 @@ func TestSettlingUnrecordedWritesRequiresForce(t *testing.T) {
 	s.hasDevices.Store(true)
 	s.put(t.Context(), odb.OnceChange{To: odb.Once{Key: "k", Holder: "n old", State: odb.OnceLost}}, true)
 	for _, force := range []bool{false, true} {
-		if _, err := s.Settle(t.Context(), api.OnceDecision{Key: "k", Result: []byte("1"), Force: force}); (err == nil) != force {
+		if _, err := s.Settle(t.Context(), outcomeapi.OnceDecision{Key: "k", Result: []byte("1"), Force: force}); (err == nil) != force {
 			t.Errorf("force %t: %v", force, err)
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
@@ -19,8 +20,8 @@ func (s *Store) lost(ctx context.Context) ([]odb.Once, error) {
 }
 
 // List returns one page of records. q.Limit must be positive. It omits written values unless p grants them.
-func (s *Store) List(ctx context.Context, q outcomeapi.ListOnceInput, p content.Permission) (api.List[api.OnceRecord], error) {
-	out := api.List[api.OnceRecord]{Items: []api.OnceRecord{}}
+func (s *Store) List(ctx context.Context, q outcomeapi.ListOnceInput, p content.Permission) (api.List[outcomeapi.OnceRecord], error) {
+	out := api.List[outcomeapi.OnceRecord]{Items: []outcomeapi.OnceRecord{}}
 	after, err := s.storedCursor(ctx, q.After)
 	if err != nil {
 		return out, err
@@ -52,7 +53,7 @@ func (s *Store) List(ctx context.Context, q outcomeapi.ListOnceInput, p content.
 }
 
 // unknownOf returns the unknown outcomes of a message.
-func (s *Store) unknownOf(ctx context.Context, m api.Message) ([]odb.Once, error) {
+func (s *Store) unknownOf(ctx context.Context, m messageapi.Message) ([]odb.Once, error) {
 	all, err := s.lost(ctx)
 	return slices.DeleteFunc(all, func(o odb.Once) bool {
 		refs := detailsOf(o).Messages
@@ -74,12 +75,12 @@ func firstOf(records []odb.Once, isKind func(key string) bool) odb.Once {
 	return odb.Once{}
 }
 
-func namesMessage(refs []messageRef, m api.Message) bool {
+func namesMessage(refs []messageRef, m messageapi.Message) bool {
 	cids := correlationIDs(m)
 	return slices.ContainsFunc(refs, func(r messageRef) bool { return slices.Contains(cids, r.CID) && r.matches(m) })
 }
 
-func correlationIDs(m api.Message) []string {
+func correlationIDs(m messageapi.Message) []string {
 	cids := []string{m.CID, m.Resent}
 	for _, a := range m.History {
 		cids = append(cids, a.CID)

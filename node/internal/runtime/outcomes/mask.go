@@ -4,13 +4,13 @@ import (
 	"context"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/redact"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
 // mask hides the secrets in r. A masked key ends with the version, so that it still names one record.
-func (s *Store) mask(r *api.OnceRecord) {
+func (s *Store) mask(r *outcomeapi.OnceRecord) {
 	mask := s.cfg.Secrets.Mask
 	if key := mask(r.Key); key != r.Key {
 		r.Key = key + "@" + strings.TrimPrefix(r.Version, decidedMark)

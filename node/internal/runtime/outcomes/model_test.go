@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/outcomeapi"
 )
 
 // program is a random service, and the device that it writes to. A write is identified by its index.
@@ -102,7 +102,7 @@ func TestDoneMeansExactlyTheIntendedWrites(t *testing.T) {
 			if p.happened() {
 				decide = s.Settle
 			}
-			if _, err := decide(t.Context(), api.OnceDecision{Key: record.Key, Version: record.Version}); err != nil || n > 40 {
+			if _, err := decide(t.Context(), outcomeapi.OnceDecision{Key: record.Key, Version: record.Version}); err != nil || n > 40 {
 				t.Fatalf("seed %d, decision %d: %+v: %v", seed, n, p, err)
 			}
 		}

@@ -4,8 +4,8 @@ import (
 	"context"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
@@ -115,7 +115,7 @@ func (s *Store) writesOf(ctx context.Context, op, key string) (deletions []odb.O
 }
 
 // abandonWrites returns the changes with which settling o ends its device writes.
-func (s *Store) abandonWrites(ctx context.Context, in api.OnceDecision, o odb.Once) ([]odb.OnceChange, error) {
+func (s *Store) abandonWrites(ctx context.Context, in outcomeapi.OnceDecision, o odb.Once) ([]odb.OnceChange, error) {
 	deletions, err := s.writesOf(ctx, "settle", o.Key)
 	d, to := detailsOf(o), o
 	if warning := s.describe(o).Warning; err == nil && !in.Force && warning != "" {
@@ -133,7 +133,7 @@ func (s *Store) abandonWrites(ctx context.Context, in api.OnceDecision, o odb.On
 }
 
 // decideWrite stores a decision about a device write.
-func (s *Store) decideWrite(ctx context.Context, op string, in api.OnceDecision, o odb.Once, happened bool) (Decision, error) {
+func (s *Store) decideWrite(ctx context.Context, op string, in outcomeapi.OnceDecision, o odb.Once, happened bool) (Decision, error) {
 	d, to := detailsOf(o), s.decided(o)
 	out := Decision{Record: s.describe(o), store: s, key: o.Key, waiting: d.Messages}
 	d.At, d.Send = s.cfg.Now(), !happened

@@ -12,9 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -70,7 +71,7 @@ type messageRef struct {
 	Request  string `json:"request,omitempty"` // distinguishes requests that share a correlation ID
 }
 
-func (r messageRef) matches(m api.Message) bool {
+func (r messageRef) matches(m messageapi.Message) bool {
 	if r.Request != "" && m.Request != "" && r.Request != m.Request {
 		return false
 	}
@@ -191,10 +192,10 @@ func resultWarning(result []byte) (string, *base.Cause) {
 
 // describe returns a record without business keys and written values; see [Store.show]. Version is empty
 // unless a call has created it, which excludes the records of single sign-on.
-func (s *Store) describe(o odb.Once) api.OnceRecord {
+func (s *Store) describe(o odb.Once) outcomeapi.OnceRecord {
 	d, by := detailsOf(o), append(strings.SplitN(o.Holder, " ", 4), "", "", "")
 	d.extractWrites()
-	r := api.OnceRecord{
+	r := outcomeapi.OnceRecord{
 		Key: o.Key, Kind: "once", State: string(o.State), Node: by[0], Version: by[1], Service: by[2], CID: by[3],
 		At: cmp.Or(d.At, o.Begun), Connection: d.Connection, Target: d.Target, Warning: cmp.Or(d.Held, d.Later), Cause: d.cause(),
 	}

@@ -7,9 +7,10 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
@@ -68,7 +69,7 @@ func TestRedeliveryAfterACrashWaitsForADecision(t *testing.T) {
 	} {
 		s := newStore(db, t.TempDir())
 		s.cfg.Now = func() time.Time { return time.Now().Add(confirmWait) }
-		for repeats, decide := range []func(context.Context, api.OnceDecision) (Decision, error){s.Settle, s.Release} {
+		for repeats, decide := range []func(context.Context, outcomeapi.OnceDecision) (Decision, error){s.Settle, s.Release} {
 			got, again := device{}, call(true)
 			got.run(ctx, newStore(db, t.TempDir()), call(false), "b")
 			got.run(ctx, s, again, "")
@@ -77,7 +78,7 @@ func TestRedeliveryAfterACrashWaitsForADecision(t *testing.T) {
 				t.Fatalf("%s: before a decision, got %v, want %v", name, got, want)
 			}
 			r := listLost(t, s, 1)[0]
-			if _, err := decide(ctx, api.OnceDecision{Key: r.Key, Version: r.Version}); err != nil {
+			if _, err := decide(ctx, outcomeapi.OnceDecision{Key: r.Key, Version: r.Version}); err != nil {
 				t.Fatal(err)
 			}
 			got.run(ctx, s, resendOf(again), "")
@@ -107,7 +108,7 @@ func TestCaughtUnknownWriteIsNotRepeated(t *testing.T) {
 	tracker := s.Track(c)
 	tracker.RecordWrite(ctx, service.DeviceWrite{Service: c.Service})
 	tracker.End(ctx, false)
-	if _, err := s.CheckResend(ctx, api.Message{CID: c.CID, Service: c.Service}, false); err == nil {
+	if _, err := s.CheckResend(ctx, messageapi.Message{CID: c.CID, Service: c.Service}, false); err == nil {
 		t.Error("a resend is allowed")
 	}
 	if sent, _ := attempt(ctx, s, delivery(), service.WriteExecuted); sent {
@@ -115,8 +116,8 @@ func TestCaughtUnknownWriteIsNotRepeated(t *testing.T) {
 	}
 }
 
-func (fixedLog) Resend(_ context.Context, in api.Resend, _ string, _ content.Permission) (api.ResentMessages, error) {
-	return api.ResentMessages{Items: make([]api.Resent, len(in.IDs))}, nil
+func (fixedLog) Resend(_ context.Context, in messageapi.Resend, _ string, _ content.Permission) (messageapi.ResentMessages, error) {
+	return messageapi.ResentMessages{Items: make([]messageapi.Resent, len(in.IDs))}, nil
 }
 
 func TestOneOfTwoFailedDeliveriesContinues(t *testing.T) {
@@ -124,9 +125,9 @@ func TestOneOfTwoFailedDeliveriesContinues(t *testing.T) {
 	s, log, ctx := newStore(openODB(t), t.TempDir()), fixedLog{}, t.Context()
 	for _, c := range []*service.Call{mqttCall(false), mqttCall(true)} {
 		attempt(ctx, s, c, service.WriteUnknown)
-		log.page.Items = append(log.page.Items, api.Message{ID: c.CID, CID: c.CID, Service: c.Service, Source: c.Message.ID})
+		log.page.Items = append(log.page.Items, messageapi.Message{ID: c.CID, CID: c.CID, Service: c.Service, Source: c.Message.ID})
 	}
-	d, err := s.Settle(ctx, api.OnceDecision{Key: listLost(t, s, 1)[0].Key})
+	d, err := s.Settle(ctx, outcomeapi.OnceDecision{Key: listLost(t, s, 1)[0].Key})
 	if err != nil {
 		t.Fatal(err)
 	}

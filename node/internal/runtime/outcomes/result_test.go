@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -62,7 +62,7 @@ func TestResultsAreEncrypted(t *testing.T) {
 		completeOnce(t, s, db, key, result)
 		wantResult(t, s, key, result)
 	}
-	_, err := s.Settle(t.Context(), api.OnceDecision{Key: "null", Result: []byte(pinResult), Force: true})
+	_, err := s.Settle(t.Context(), outcomeapi.OnceDecision{Key: "null", Result: []byte(pinResult), Force: true})
 	mustSucceed(t, err)
 	wantResult(t, s, "null", pinResult)
 	if hasPlainResult(t, s) {
@@ -114,7 +114,7 @@ func TestResultWithoutItsKeyIsRetained(t *testing.T) {
 	if changed, unreadable, err := s.Reencrypt(ctx); changed != 0 || unreadable != 2 || err != nil {
 		t.Errorf("changed %d records and found %d unreadable ones: %v", changed, unreadable, err)
 	}
-	if _, err := s.Release(ctx, api.OnceDecision{Key: "k"}); odb.KindOf(err) != odb.Conflict {
+	if _, err := s.Release(ctx, outcomeapi.OnceDecision{Key: "k"}); odb.KindOf(err) != odb.Conflict {
 		t.Errorf("releasing it without force returned %v", err)
 	}
 	wantResult(t, writer, "k", pinResult)

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -143,7 +143,7 @@ func (s *Store) RetainIDs(ctx context.Context, cid string, ids []string) error {
 // the messages of nodes that do not respond.
 func UnresolvedOrigins(ctx context.Context, log Messages) (map[string][]string, error) {
 	origins := map[string][]string{}
-	err := eachUnresolved(ctx, log, "", func(m api.Message) {
+	err := eachUnresolved(ctx, log, "", func(m messageapi.Message) {
 		source := m.Source
 		if run, isJob := strings.CutPrefix(m.Identity, "run:"); isJob {
 			source = run

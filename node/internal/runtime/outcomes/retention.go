@@ -11,9 +11,9 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -89,7 +89,7 @@ func (s *Store) awaitsOnce(ctx context.Context, key string) bool {
 
 func unresolvedCIDs(ctx context.Context, log Messages) (map[string]bool, error) {
 	set := map[string]bool{}
-	return set, eachUnresolved(ctx, log, "", func(m api.Message) {
+	return set, eachUnresolved(ctx, log, "", func(m messageapi.Message) {
 		for _, cid := range correlationIDs(m) {
 			set[cid] = true
 		}
@@ -98,7 +98,7 @@ func unresolvedCIDs(ctx context.Context, log Messages) (map[string]bool, error) 
 
 // CheckResend returns an error if m waits for a decision about a device write, or in bulk about an effect. Otherwise,
 // the warning says what a resend may do a second time. bulk means that a filter has selected m.
-func (s *Store) CheckResend(ctx context.Context, m api.Message, bulk bool) (warning string, err error) {
+func (s *Store) CheckResend(ctx context.Context, m messageapi.Message, bulk bool) (warning string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, odbWait)
 	defer cancel()
 	unknown, err := s.unknownOf(ctx, m)
@@ -126,7 +126,7 @@ const unrecordedWarning = "it failed after an unconfirmed device write that has 
 
 // failedOnWrite reports whether a message, of any release, failed after an unconfirmed device write. The error of an
 // effect has the same status and code, but its record names the message until that is resolved.
-func (s *Store) failedOnWrite(ctx context.Context, m api.Message, awaitsEffect bool) bool {
+func (s *Store) failedOnWrite(ctx context.Context, m messageapi.Message, awaitsEffect bool) bool {
 	if strings.Contains(m.Error, "may have executed the write") {
 		return true
 	}
@@ -135,7 +135,7 @@ func (s *Store) failedOnWrite(ctx context.Context, m api.Message, awaitsEffect b
 }
 
 // hasEffect reports whether the record of an effect names a message. It returns false if it cannot read all of them.
-func (s *Store) hasEffect(ctx context.Context, m api.Message) (found bool) {
+func (s *Store) hasEffect(ctx context.Context, m messageapi.Message) (found bool) {
 	ctx, cancel := context.WithTimeout(ctx, odbWait/2) // the other checks need the rest
 	defer cancel()
 	_ = s.scan(ctx, effectPrefix, "", func(o odb.Once) bool {
@@ -145,7 +145,7 @@ func (s *Store) hasEffect(ctx context.Context, m api.Message) (found bool) {
 	return found
 }
 
-func (s *Store) hasWrites(ctx context.Context, m api.Message) bool {
+func (s *Store) hasWrites(ctx context.Context, m messageapi.Message) bool {
 	all, _ := s.knownWrites(ctx, math.MaxInt)
 	for _, o := range all {
 		if d := detailsOf(o); (!d.Send || d.Held != "") && namesMessage(d.Messages, m) {
@@ -155,7 +155,7 @@ func (s *Store) hasWrites(ctx context.Context, m api.Message) bool {
 	return false
 }
 
-func (s *Store) expiryWarning(ctx context.Context, m api.Message) string {
+func (s *Store) expiryWarning(ctx context.Context, m messageapi.Message) string {
 	if s.cfg.Now().Sub(m.At) < DefaultKeep {
 		return ""
 	}

@@ -11,9 +11,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -45,9 +45,9 @@ type Config struct {
 	Log   *slog.Logger
 
 	Cipher          Cipher
-	AdmitEncryption func(context.Context) error          // the error is Invalid while a member cannot read encrypted records
-	AdmitResults    func(context.Context) error          // likewise for encrypted results of ctx.once
-	ContentRule     func(channel string) api.ContentRule // also for a job, or for "" if there is neither
+	AdmitEncryption func(context.Context) error                  // the error is Invalid while a member cannot read encrypted records
+	AdmitResults    func(context.Context) error                  // likewise for encrypted results of ctx.once
+	ContentRule     func(channel string) workflowapi.ContentRule // also for a job, or for "" if there is neither
 
 	AdmitGroups func(context.Context) error // likewise for [Tracker.ReadGroup]
 

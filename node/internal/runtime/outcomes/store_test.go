@@ -14,7 +14,9 @@ import (
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -34,7 +36,7 @@ func newStore(db Database, dir string) *Store {
 	return New(Config{
 		Node: "n", Dir: dir, ODB: db, Now: time.Now, Log: slog.New(slog.DiscardHandler), Admit: admit,
 		Cipher: durable.New(durable.Config{Ring: sharedRing()}), AdmitEncryption: admit, AdmitResults: admit,
-		ContentRule: func(string) api.ContentRule { return api.ContentRule{} },
+		ContentRule: func(string) workflowapi.ContentRule { return workflowapi.ContentRule{} },
 	})
 }
 
@@ -54,7 +56,7 @@ func attempt(ctx context.Context, s *Store, c *service.Call, o service.WriteOutc
 	return sent, ok
 }
 
-func listLost(t *testing.T, s *Store, want int) []api.OnceRecord {
+func listLost(t *testing.T, s *Store, want int) []outcomeapi.OnceRecord {
 	t.Helper()
 	s.outbox.flush(func(c odb.OnceChange) error { return s.change(t.Context(), c) })
 	page, err := s.List(t.Context(), outcomeapi.ListOnceInput{Lost: true, Limit: 10}, content.For(odb.Admin, odb.Admin))
@@ -79,7 +81,7 @@ func TestAnotherNodeDoesNotRepeatAWrite(t *testing.T) {
 		}
 		end(service.WriteExecuted)
 		stalled.End(ctx, false)
-		if _, err := s.Settle(ctx, api.OnceDecision{Key: listLost(t, s, 1)[0].Key}); err != nil {
+		if _, err := s.Settle(ctx, outcomeapi.OnceDecision{Key: listLost(t, s, 1)[0].Key}); err != nil {
 			t.Fatal(err)
 		}
 		if sent, ok := attempt(ctx, s, call(), service.WriteExecuted); sent || !ok {
@@ -120,14 +122,14 @@ func TestListsRequestsButNoSignIn(t *testing.T) {
 		attempt(t.Context(), s, &service.Call{CID: "chosen-by-the-client"}, service.WriteUnknown)
 	}
 	listLost(t, s, 2)
-	if _, err := s.Release(t.Context(), api.OnceDecision{Key: "sign-in/x", Force: true}); odb.KindOf(err) != odb.NotFound {
+	if _, err := s.Release(t.Context(), outcomeapi.OnceDecision{Key: "sign-in/x", Force: true}); odb.KindOf(err) != odb.NotFound {
 		t.Errorf("release of a sign-in: %v", err)
 	}
 }
 
 type fixedLog struct {
 	Messages
-	page api.Messages
+	page messageapi.Messages
 	file string // CHANNEL/MESSAGE
 }
 
@@ -135,7 +137,7 @@ func (f fixedLog) FailedFiles(context.Context) func(string, string) bool {
 	return func(channel, message string) bool { return channel+"/"+message == f.file }
 }
 
-func (f fixedLog) List(context.Context, api.MessageQuery, content.Permission) (api.Messages, error) {
+func (f fixedLog) List(context.Context, messageapi.MessageQuery, content.Permission) (messageapi.Messages, error) {
 	return f.page, nil
 }
 
@@ -144,7 +146,7 @@ func TestResultIsRetainedUntilResolved(t *testing.T) {
 	tracker := s.Track(c).(*Tracker)
 	tracker.Used("k", []byte("1"))
 	tracker.End(ctx, true)
-	for i, page := range []api.Messages{{}, {Items: []api.Message{{CID: c.CID}}}, {Coverage: api.Coverage{Missing: []string{"b"}}}, {}} {
+	for i, page := range []messageapi.Messages{{}, {Items: []messageapi.Message{{CID: c.CID}}}, {Coverage: api.Coverage{Missing: []string{"b"}}}, {}} {
 		s.cfg.Now = func() time.Time { return time.Now().AddDate(i, 0, 0) }
 		if err := s.Prune(ctx, fixedLog{page: page}, nil); err != nil {
 			t.Fatal(err)
@@ -153,7 +155,7 @@ func TestResultIsRetainedUntilResolved(t *testing.T) {
 			t.Errorf("after %d years: retained %t, %v", i, found, err)
 		}
 	}
-	if before, after := s.expiryWarning(ctx, api.Message{At: time.Now().Add(-time.Hour)}), s.expiryWarning(ctx, api.Message{At: time.Now()}); before == "" || after != "" {
+	if before, after := s.expiryWarning(ctx, messageapi.Message{At: time.Now().Add(-time.Hour)}), s.expiryWarning(ctx, messageapi.Message{At: time.Now()}); before == "" || after != "" {
 		t.Errorf("warnings for messages from before and after the upgrade: %q, %q", before, after)
 	}
 }
@@ -192,7 +194,7 @@ func TestResultCanBeCorrected(t *testing.T) {
 	if err := s.change(ctx, odb.OnceChange{To: o}, s.retain("k", o.Answer, tracker.message)); err != nil {
 		t.Fatal(err)
 	}
-	in := api.OnceDecision{Key: "k", Result: []byte("2")}
+	in := outcomeapi.OnceDecision{Key: "k", Result: []byte("2")}
 	if _, err := s.Settle(ctx, in); odb.KindOf(err) != odb.Conflict {
 		t.Errorf("without force: %v", err)
 	}

@@ -7,9 +7,10 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
@@ -57,7 +58,7 @@ type UnknownGroup struct {
 	Service, Connection string
 	Count               int64
 	Since               time.Time
-	Oldest              []api.OnceRecord
+	Oldest              []outcomeapi.OnceRecord
 }
 
 // Unknown reads the unknown outcomes, and describes up to listed in each group.
@@ -109,7 +110,7 @@ func (u *Unknown) CountMessages(service string) int { return len(u.identities[se
 func (u *Unknown) HoldsRecord(cid string) bool { return len(u.byCID[cid]) > 0 }
 
 // Holds reports whether a message has failed on one of the outcomes.
-func (u *Unknown) Holds(m api.Message) bool {
+func (u *Unknown) Holds(m messageapi.Message) bool {
 	if m.Code == codeLost && (u.anonymous || u.CountMessages(m.Service) > 0) { // a record names only its first messages
 		return true
 	}

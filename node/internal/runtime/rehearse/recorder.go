@@ -10,10 +10,11 @@ import (
 	"strings"
 	"sync"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/trialapi"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -28,7 +29,7 @@ type recorder struct {
 	live bool
 
 	mu         sync.Mutex
-	operations []api.TrialOperation
+	operations []trialapi.TrialOperation
 	blocked    bool
 	lines      []string
 	fault      trace.Fault
@@ -43,14 +44,14 @@ func (r *recorder) guard(groups []map[string]service.Operation) map[string]servi
 		for name, op := range group {
 			all[name] = func(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
 				if !r.live && name != "variable.get" && !strings.HasPrefix(name, "secret.") { // these affect nothing, and secrets are denied anyway
-					r.record(name, args, api.TrialBlocked)
+					r.record(name, args, trialapi.TrialBlocked)
 					return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation, "%s is blocked in a trial without real connections", name)
 				}
 				result, err := op(ctx, c, args)
 				if err != nil {
-					r.record(name, args, api.MessageFailed)
+					r.record(name, args, messageapi.MessageFailed)
 				} else {
-					r.record(name, args, api.MessageDone)
+					r.record(name, args, messageapi.MessageDone)
 				}
 				return result, err
 			}
@@ -59,7 +60,7 @@ func (r *recorder) guard(groups []map[string]service.Operation) map[string]servi
 	// A run would outlive the trial and its undeployed code, and reading one would show content without the permission.
 	for _, name := range []string{"workflow.start", "workflow.signal", "workflow.read"} {
 		all[name] = func(_ context.Context, _ *service.Call, args json.RawMessage) (any, error) {
-			r.record(name, args, api.TrialBlocked)
+			r.record(name, args, trialapi.TrialBlocked)
 			return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation, "a trial cannot start, signal or read a workflow run; run the package's tests, or deploy it")
 		}
 	}
@@ -69,9 +70,9 @@ func (r *recorder) guard(groups []map[string]service.Operation) map[string]servi
 func (r *recorder) record(operation string, args json.RawMessage, outcome string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.blocked = r.blocked || outcome == api.TrialBlocked
+	r.blocked = r.blocked || outcome == trialapi.TrialBlocked
 	if len(r.operations) < maxEntries {
-		r.operations = append(r.operations, api.TrialOperation{Operation: operation, Target: textlimit.Bytes(subjectOf(args), maxText), Outcome: outcome})
+		r.operations = append(r.operations, trialapi.TrialOperation{Operation: operation, Target: textlimit.Bytes(subjectOf(args), maxText), Outcome: outcome})
 	}
 }
 

@@ -10,11 +10,11 @@ import (
 	"io"
 	"log/slog"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/payload/records"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/trialapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -27,11 +27,11 @@ const (
 	maxSampleOutput  = 8 << 20   // bytes of JSON
 )
 
-// SampleRequest is an alias for [api.SampleRequest].
-type SampleRequest = api.SampleRequest
+// SampleRequest is an alias for [trialapi.SampleRequest].
+type SampleRequest = trialapi.SampleRequest
 
-// SampleResult is an alias for [api.SampleResult].
-type SampleResult = api.SampleResult
+// SampleResult is an alias for [trialapi.SampleResult].
+type SampleResult = trialapi.SampleResult
 
 // Preview reads a sample with a channel's readers and, unless src is nil, passes it to the
 // channel's service in src. A bad sample or a failure of the code is a result. A package that
@@ -109,7 +109,7 @@ type sampleReader struct {
 }
 
 func (s sampleReader) read(ctx context.Context) SampleResult {
-	out := SampleResult{Rejects: []api.RejectedRecord{}}
+	out := SampleResult{Rejects: []trialapi.RejectedRecord{}}
 	if s.channel.File.Batch == 0 {
 		input, err := s.rules.Input(s.sample, payload.Media{Kind: s.channel.Body, DefaultCharset: s.channel.File.Charset}, s.schema, nil)
 		return withOutput(out, input, err)
@@ -127,7 +127,7 @@ func (s sampleReader) read(ctx context.Context) SampleResult {
 	if err == nil {
 		_, next := batches.Next(s.schema, s.validator)
 		for _, reject := range first.Rejects {
-			out.Rejects = append(out.Rejects, api.RejectedRecord{File: reject.File, Line: reject.Line, Field: reject.Field, Error: reject.Error, Record: reject.Record})
+			out.Rejects = append(out.Rejects, trialapi.RejectedRecord{File: reject.File, Line: reject.Line, Field: reject.Field, Error: reject.Error, Record: reject.Record})
 		}
 		out.More = next != io.EOF //nolint:errorlint // as above
 	}

@@ -14,12 +14,13 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/trialapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -64,13 +65,13 @@ func New(cfg Config) *Runner {
 // Run calls the service of a message with the code of src instead of that package's deployed
 // version. A failure of the code is a result. A package that does not compile is an
 // [*engine.BuildError]. The code can return its input, so p must grant access to content.
-func (r *Runner) Run(ctx context.Context, src deploy.Source, message string, live bool, p content.Permission) (api.Trial, error) {
+func (r *Runner) Run(ctx context.Context, src deploy.Source, message string, live bool, p content.Permission) (trialapi.Trial, error) {
 	if err := p.Require("try message"); err != nil {
-		return api.Trial{}, err
+		return trialapi.Trial{}, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxTime)
 	defer cancel()
-	var out api.Trial
+	var out trialapi.Trial
 	var failure error
 	warning, err := r.cfg.Messages.Replay(ctx, message, func(ctx context.Context, c *service.Call, invalid error) {
 		if invalid != nil {
@@ -85,29 +86,29 @@ func (r *Runner) Run(ctx context.Context, src deploy.Source, message string, liv
 
 // Call is like [Runner.Run] for a call that the caller has built. An unknown service is a result
 // with status 404.
-func (r *Runner) Call(ctx context.Context, src deploy.Source, c *service.Call, live bool) (api.Trial, error) {
+func (r *Runner) Call(ctx context.Context, src deploy.Source, c *service.Call, live bool) (trialapi.Trial, error) {
 	ctx, cancel := context.WithTimeout(ctx, maxTime)
 	defer cancel()
 	return r.call(ctx, src, c, live)
 }
 
-func (r *Runner) call(ctx context.Context, src deploy.Source, c *service.Call, live bool) (api.Trial, error) {
+func (r *Runner) call(ctx context.Context, src deploy.Source, c *service.Call, live bool) (trialapi.Trial, error) {
 	services, err := r.cfg.Services.Undeployed(ctx, src)
 	if err != nil {
-		return api.Trial{}, err
+		return trialapi.Trial{}, err
 	}
 	defer services.Close()
 	rec := &recorder{live: live}
 	host, err := service.NewHost(r.cfg.Local, rec.guard(r.cfg.External), rec.ledger(nil))
 	if err != nil {
-		return api.Trial{}, fmt.Errorf("prepare trial: %w", err)
+		return trialapi.Trial{}, fmt.Errorf("prepare trial: %w", err)
 	}
 	invoker := service.NewInvoker(service.Config{
 		Registry: services, Host: host, Tracer: trace.New(rec), Log: slog.New(rec), Timeout: r.cfg.Timeout, Spool: r.cfg.Spool,
 	})
 	start := time.Now()
 	reply, err := invoker.Invoke(ctx, c)
-	out := api.Trial{Service: c.Service, TookMS: float64(time.Since(start).Microseconds()) / 1000, Status: cmp.Or(c.Reply.Status, http.StatusOK)}
+	out := trialapi.Trial{Service: c.Service, TookMS: float64(time.Since(start).Microseconds()) / 1000, Status: cmp.Or(c.Reply.Status, http.StatusOK)}
 	rec.mu.Lock()
 	defer rec.mu.Unlock()
 	out.Operations, out.Log = slices.Clone(rec.operations), slices.Clone(rec.lines)
@@ -127,21 +128,21 @@ func (r *Runner) call(ctx context.Context, src deploy.Source, c *service.Call, l
 func outcomeOf(status int, blocked bool) string {
 	switch {
 	case blocked:
-		return api.TrialBlocked
+		return trialapi.TrialBlocked
 	case status >= http.StatusInternalServerError:
-		return api.MessageFailed
+		return messageapi.MessageFailed
 	case status >= http.StatusBadRequest:
-		return api.MessageRefused
+		return messageapi.MessageRefused
 	}
-	return api.MessageDone
+	return messageapi.MessageDone
 }
 
-func outputOf(reply service.Reply, body []byte) *api.Content {
+func outputOf(reply service.Reply, body []byte) *messageapi.Content {
 	media := "application/json"
 	if reply.Raw != nil {
 		body, media = reply.Raw, cmp.Or(reply.ContentType, "application/octet-stream")
 	}
-	out := &api.Content{Type: media, Size: int64(len(body))}
+	out := &messageapi.Content{Type: media, Size: int64(len(body))}
 	start := body[:min(len(body), maxOutput)]
 	if utf8.Valid(body) {
 		out.Text = strings.ToValidUTF8(string(start), "")

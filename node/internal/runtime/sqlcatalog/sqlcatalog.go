@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/trialapi"
 	"signalbox.internal/odb"
 )
 
@@ -16,17 +16,17 @@ const MaxTables = 2000
 // Query runs a statement with :name parameters and decodes its rows, as JSON objects, into rows.
 type Query func(sql string, params map[string]any, rows any) error
 
-// SQLTable is an alias for [api.SQLTable].
-type SQLTable = api.SQLTable
+// SQLTable is an alias for [trialapi.SQLTable].
+type SQLTable = trialapi.SQLTable
 
-// SQLTables is an alias for [api.SQLTables].
-type SQLTables = api.SQLTables
+// SQLTables is an alias for [trialapi.SQLTables].
+type SQLTables = trialapi.SQLTables
 
-// SQLColumn is an alias for [api.SQLColumn].
-type SQLColumn = api.SQLColumn
+// SQLColumn is an alias for [trialapi.SQLColumn].
+type SQLColumn = trialapi.SQLColumn
 
-// SQLColumns is an alias for [api.SQLColumns].
-type SQLColumns = api.SQLColumns
+// SQLColumns is an alias for [trialapi.SQLColumns].
+type SQLColumns = trialapi.SQLColumns
 
 // statements are the catalog queries of one database. Their flags are the strings y and n, which
 // every driver returns alike. A key's row has no column if that part of the key is an expression.

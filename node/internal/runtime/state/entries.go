@@ -10,17 +10,18 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/stateapi"
 	"signalbox.internal/odb"
 )
 
 // List tells administrators which entries there are; see stateadmin.KeyValues.
-func (v *values) List(ctx context.Context, prefix, after string, limit int) (api.KeyValues, error) {
+func (v *values) List(ctx context.Context, prefix, after string, limit int) (stateapi.KeyValues, error) {
 	page, err := v.keys(ctx, prefix, after, limit)
 	if err != nil {
-		return api.KeyValues{}, problem(err)
+		return stateapi.KeyValues{}, problem(err)
 	}
 	items, err := v.described(ctx, page.Keys)
-	return api.KeyValues{Items: items, Next: page.Next}, problem(err)
+	return stateapi.KeyValues{Items: items, Next: page.Next}, problem(err)
 }
 
 // sizeOf is the command that measures a type of Redis, and our word for it.
@@ -29,8 +30,8 @@ var sizeOf = map[string]struct{ command, word string }{
 }
 
 // described tells the type, size and end of entries. Those that have gone are left out.
-func (v *values) described(ctx context.Context, keys []string) ([]api.KeyValue, error) {
-	out := make([]api.KeyValue, 0, len(keys))
+func (v *values) described(ctx context.Context, keys []string) ([]stateapi.KeyValue, error) {
+	out := make([]stateapi.KeyValue, 0, len(keys))
 	asked := make([]kv.Command, 0, 2*len(keys))
 	for _, key := range keys {
 		asked = append(asked, kv.Command{Name: "TYPE", Key: space + key}, kv.Command{Name: "PTTL", Key: space + key})
@@ -46,7 +47,7 @@ func (v *values) described(ctx context.Context, keys []string) ([]api.KeyValue, 
 		if !known {
 			continue
 		}
-		one := api.KeyValue{Key: key, Type: kind.word}
+		one := stateapi.KeyValue{Key: key, Type: kind.word}
 		if left, _ := told[2*i+1].(int64); left > 0 {
 			one.Expires = now.Add(time.Duration(left) * time.Millisecond).Truncate(time.Millisecond).UTC()
 		}
@@ -74,16 +75,16 @@ func (v *values) ask(ctx context.Context, commands []kv.Command) ([]any, error) 
 const mostShown = 1000
 
 // Show returns an entry with its value; see stateadmin.KeyValues.
-func (v *values) Show(ctx context.Context, key string) (api.KeyValue, error) {
+func (v *values) Show(ctx context.Context, key string) (stateapi.KeyValue, error) {
 	if err := checkKey(key); err != nil {
-		return api.KeyValue{}, problem(err)
+		return stateapi.KeyValue{}, problem(err)
 	}
 	all, err := v.described(ctx, []string{key})
 	if err != nil {
-		return api.KeyValue{}, problem(err)
+		return stateapi.KeyValue{}, problem(err)
 	}
 	if len(all) == 0 {
-		return api.KeyValue{}, noEntry("read", key)
+		return stateapi.KeyValue{}, noEntry("read", key)
 	}
 	one := all[0]
 	var value any
@@ -97,7 +98,7 @@ func (v *values) Show(ctx context.Context, key string) (api.KeyValue, error) {
 	default:
 		item, gerr := v.get(ctx, key)
 		if gerr == nil && !item.Found {
-			return api.KeyValue{}, noEntry("read", key)
+			return stateapi.KeyValue{}, noEntry("read", key)
 		}
 		one.Value = item.Value
 		return one, problem(gerr)
@@ -113,15 +114,15 @@ func noEntry(op, key string) error {
 }
 
 // Put stores a value; see stateadmin.KeyValues.
-func (v *values) Put(ctx context.Context, key string, in api.SetKeyValue) (api.KeyValue, error) {
+func (v *values) Put(ctx context.Context, key string, in stateapi.SetKeyValue) (stateapi.KeyValue, error) {
 	done, err := v.set(ctx, setting{Key: key, Value: in.Value, Expires: in.Expires, Absent: in.Absent, Was: in.Was})
 	switch {
 	case err != nil:
-		return api.KeyValue{}, problem(err)
+		return stateapi.KeyValue{}, problem(err)
 	case !done && in.Absent:
-		return api.KeyValue{}, odb.Errorf(odb.Conflict, "store entry", key, "the key already exists")
+		return stateapi.KeyValue{}, odb.Errorf(odb.Conflict, "store entry", key, "the key already exists")
 	case !done:
-		return api.KeyValue{}, odb.Errorf(odb.Conflict, "store entry", key, "the value has changed; read it again")
+		return stateapi.KeyValue{}, odb.Errorf(odb.Conflict, "store entry", key, "the value has changed; read it again")
 	}
 	return v.Show(ctx, key)
 }

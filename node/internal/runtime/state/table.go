@@ -10,15 +10,15 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/library/formula"
 	"signalbox.internal/node/library/ordered"
+	"signalbox.internal/node/wire/stateapi"
 	"signalbox.internal/odb"
 )
 
 // ReadTable converts a CSV file or a JSON array of objects to the table of a definition. The notes
 // describe ambiguous codes.
-func (s *dictionaries) ReadTable(in api.ImportDictionary) (table string, notes []string, err error) {
+func (s *dictionaries) ReadTable(in stateapi.ImportDictionary) (table string, notes []string, err error) {
 	rows, err := fileRows(in)
 	if err != nil {
 		return "", nil, unreadable(err)
@@ -147,19 +147,19 @@ func conflict(rows [][]string) (column int, first, second string) {
 }
 
 // Translate tells administrators what services get.
-func (s *dictionaries) Translate(name, from, to, code string) (api.Translated, error) {
+func (s *dictionaries) Translate(name, from, to, code string) (stateapi.Translated, error) {
 	d, err := s.dictionary(name)
 	if err != nil {
-		return api.Translated{}, odb.Errorf(odb.NotFound, "translate with dictionary", name, "not found on this node")
+		return stateapi.Translated{}, odb.Errorf(odb.NotFound, "translate with dictionary", name, "not found on this node")
 	}
 	found, there, err := d.translate(from, to, code)
 	if err != nil {
-		return api.Translated{}, problem(err)
+		return stateapi.Translated{}, problem(err)
 	}
 	if !there {
-		return api.Translated{}, odb.Errorf(odb.NotFound, "translate with dictionary", name, "%s has no code for %q in %s", to, code, from)
+		return stateapi.Translated{}, odb.Errorf(odb.NotFound, "translate with dictionary", name, "%s has no code for %q in %s", to, code, from)
 	}
-	return api.Translated{Code: found}, nil
+	return stateapi.Translated{Code: found}, nil
 }
 
 // WriteTable writes a table as CSV or, for "json", as a list of objects. Unless raw is set, CSV

@@ -8,14 +8,14 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/state"
+	"signalbox.internal/node/wire/stateapi"
 	"signalbox.internal/odb"
 )
 
 func TestImportedFiles(t *testing.T) {
 	t.Parallel()
-	type file = api.ImportDictionary
+	type file = stateapi.ImportDictionary
 	const koeln = "a,b\n1,Köln\n"
 	for name, tc := range map[string]struct {
 		in         file
@@ -56,13 +56,13 @@ func TestExportImportsToTheSameCodes(t *testing.T) {
 			return text
 		}
 		file := good(json.Marshal([]map[string]string{{"-erp": code(), "shop": "x"}, {"-erp": code(), "shop": code()}}))(t)
-		table, _, err := s.ReadTable(api.ImportDictionary{Table: file})
+		table, _, err := s.ReadTable(stateapi.ImportDictionary{Table: file})
 		if err != nil {
 			t.Fatal(err)
 		}
 		raw := seed%5 == 0
 		export := good(s.WriteTable(&odb.DictionarySpec{Table: table}, "csv", raw))(t)
-		if again, _, err := s.ReadTable(api.ImportDictionary{Table: export, Raw: raw}); err != nil || again != table {
+		if again, _, err := s.ReadTable(stateapi.ImportDictionary{Table: export, Raw: raw}); err != nil || again != table {
 			t.Fatalf("%q is exported as %q and imported as %q, %v", table, export, again, err)
 		}
 	}
@@ -74,7 +74,7 @@ func TestAmbiguousCodesAreCountedOnce(t *testing.T) {
 	for i := range 249 {
 		file += fmt.Sprintf("C%d,Country %d,R%d\n", i, i, i%5)
 	}
-	_, notes, err := state.New(state.Config{}).ReadTable(api.ImportDictionary{Table: []byte(file)})
+	_, notes, err := state.New(state.Config{}).ReadTable(stateapi.ImportDictionary{Table: []byte(file)})
 	want := []string{`"R0" in region maps to both "C0" and "C5" in code; the first is used (5 codes in region are ambiguous)`}
 	if err != nil || !slices.Equal(notes, want) {
 		t.Errorf("got %q, %v; want %q", notes, err, want)

@@ -8,11 +8,11 @@ import (
 	"regexp"
 	"unicode/utf8"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/library/formula"
 	"signalbox.internal/node/library/ordered"
+	"signalbox.internal/node/wire/stateapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,7 +22,7 @@ const jsonForm = `a JSON table must be an array of objects without comments, suc
 var otherJSON = regexp.MustCompile(`^(?:(?:#|//)[^\n]*\n\s*|(?s:/\*.*?\*/)\s*)*(?:\[\s*)?\{\s*"`)
 
 // fileRows returns the rows of an imported file as objects.
-func fileRows(in api.ImportDictionary) ([]any, error) {
+func fileRows(in stateapi.ImportDictionary) ([]any, error) {
 	text, err := charset.UTF8(in.Charset, in.Table)
 	if err != nil {
 		return csvRows(in) // detects UTF-16, workbooks and archives, or explains the error
@@ -51,7 +51,7 @@ func jsonRows(text []byte) ([]any, error) {
 	return rows, nil
 }
 
-func csvRows(in api.ImportDictionary) ([]any, error) {
+func csvRows(in stateapi.ImportDictionary) ([]any, error) {
 	rules := odb.CSVRules{Delimiter: in.Delimiter, Quote: in.Quote}
 	if utf8.RuneCountInString(in.Delimiter) > 1 && rules.Separator() != 0 && rules.Separator() != '\t' {
 		return nil, fmt.Errorf("the delimiter must be one character or tab, got %.20q", in.Delimiter)

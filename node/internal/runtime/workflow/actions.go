@@ -11,14 +11,13 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
 // action is an operator's request.
 type action struct {
-	api.WorkflowAction
+	workflowapi.WorkflowAction
 	name, account string
 	version       int64 // of the run, as the operator has seen it; 0 if unknown
 	byParent      bool  // the action has reached a child from its parent
@@ -30,7 +29,7 @@ type action struct {
 
 // Act applies one of the actions of packages api and workflows to each run, in the name of an account. It returns
 // an error only if the request is invalid, or a member does not support it.
-func (m *Runner) Act(ctx context.Context, name, account string, request api.WorkflowAction) ([]api.WorkflowOutcome, error) {
+func (m *Runner) Act(ctx context.Context, name, account string, request workflowapi.WorkflowAction) ([]workflowapi.WorkflowOutcome, error) {
 	a := action{WorkflowAction: request, name: name, account: account, names: &nameRecorder{}}
 	a.SignalID = cmp.Or(a.SignalID, odb.NewID())
 	a.unknownOutcomes = sync.OnceValues(func() (map[string]string, error) {
@@ -50,7 +49,7 @@ func (m *Runner) Act(ctx context.Context, name, account string, request api.Work
 			return nil, err
 		}
 	}
-	outcomes := make([]api.WorkflowOutcome, len(a.Runs))
+	outcomes := make([]workflowapi.WorkflowOutcome, len(a.Runs))
 	var g errgroup.Group
 	g.SetLimit(16) // concurrent changes share transactions
 	for i, ref := range a.Runs {
@@ -69,30 +68,30 @@ func (a action) isRepair() bool {
 
 func (a action) validate() error {
 	switch {
-	case len(a.Runs) == 0 || len(a.Runs) > api.MaxWorkflowAction:
-		return fmt.Errorf("a request must name 1 to %d runs", api.MaxWorkflowAction)
-	case a.To != "" && a.name != api.RunMigrate:
+	case len(a.Runs) == 0 || len(a.Runs) > workflowapi.MaxWorkflowAction:
+		return fmt.Errorf("a request must name 1 to %d runs", workflowapi.MaxWorkflowAction)
+	case a.To != "" && a.name != workflowapi.RunMigrate:
 		return errors.New("only migrate moves runs to another workflow")
-	case a.name == api.RunSignal:
+	case a.name == workflowapi.RunSignal:
 		return checkSignal(a.signal())
-	case a.name == api.RunSettle && (len(a.Result) > 0) == (a.Fail != ""):
+	case a.name == workflowapi.RunSettle && (len(a.Result) > 0) == (a.Fail != ""):
 		return errors.New("give either the result, if the step happened, or the reason to fail it, if it did not")
 	case a.name == workflowapi.Extend && a.Until.IsZero():
 		return errors.New("until is required: the new deadline")
-	case !a.isRepair() && !slices.Contains([]string{api.RunRetry, api.RunSettle, api.RunCancel, api.RunResume, api.RunMigrate}, a.name):
+	case !a.isRepair() && !slices.Contains([]string{workflowapi.RunRetry, workflowapi.RunSettle, workflowapi.RunCancel, workflowapi.RunResume, workflowapi.RunMigrate}, a.name):
 		return errors.New("there is no such action")
 	}
 	return checkValue("the result", a.Result)
 }
 
-func (a action) signal() api.WorkflowEvent {
-	return api.WorkflowEvent{Kind: kindSignal, Name: a.Signal, Input: a.Data, Key: a.SignalID, By: a.account}
+func (a action) signal() workflowapi.WorkflowEvent {
+	return workflowapi.WorkflowEvent{Kind: kindSignal, Name: a.Signal, Input: a.Data, Key: a.SignalID, By: a.account}
 }
 
-func (m *Runner) actOn(ctx context.Context, a action, ref api.WorkflowRunRef) (out api.WorkflowOutcome) {
+func (m *Runner) actOn(ctx context.Context, a action, ref workflowapi.WorkflowRunRef) (out workflowapi.WorkflowOutcome) {
 	a.version = ref.Version
 	r, err := m.updateFor(ctx, a, ref, func(r *run) error {
-		out = api.WorkflowOutcome{}
+		out = workflowapi.WorkflowOutcome{}
 		if err := r.checkUnchanged(a, ref.Version); err != nil {
 			return err
 		}
@@ -125,8 +124,8 @@ func (m *Runner) actOn(ctx context.Context, a action, ref api.WorkflowRunRef) (o
 }
 
 // updateFor changes the run that an action names. Only a signal can precede that run.
-func (m *Runner) updateFor(ctx context.Context, a action, ref api.WorkflowRunRef, change func(*run) error) (*run, error) {
-	if a.name == api.RunSignal {
+func (m *Runner) updateFor(ctx context.Context, a action, ref workflowapi.WorkflowRunRef, change func(*run) error) (*run, error) {
+	if a.name == workflowapi.RunSignal {
 		return m.updateForSignal(ctx, m.updateStored, ref, change)
 	}
 	return m.updateStored(ctx, ref.Workflow, ref.ID, change)
@@ -139,21 +138,21 @@ func (r *run) actions(deployed string) []string {
 	case r.MovedTo != "":
 		return all
 	case r.MovingTo != "":
-		return append(all, api.RunRetry)
+		return append(all, workflowapi.RunRetry)
 	}
 	allow := func(name string, allowed bool) {
-		if allowed && !r.State.Finished() && (!r.Damaged || name == api.RunCancel) {
+		if allowed && !r.State.Finished() && (!r.Damaged || name == workflowapi.RunCancel) {
 			all = append(all, name)
 		}
 	}
 	paused, forward := r.State == odb.WorkflowPaused, r.Ending == "" && r.Outcome == ""
-	allow(api.RunSignal, forward)
-	allow(api.RunRetry, !paused && !r.Closed && (r.Parked != nil || r.overdue() || len(r.retryable()) > 0))
-	allow(api.RunSettle, !paused && len(r.blocked()) > 0)
-	allow(api.RunCancel, forward || r.Damaged)
-	allow(api.RunResume, paused || r.Confirm)
+	allow(workflowapi.RunSignal, forward)
+	allow(workflowapi.RunRetry, !paused && !r.Closed && (r.Parked != nil || r.overdue() || len(r.retryable()) > 0))
+	allow(workflowapi.RunSettle, !paused && len(r.blocked()) > 0)
+	allow(workflowapi.RunCancel, forward || r.Damaged)
+	allow(workflowapi.RunResume, paused || r.Confirm)
 	undoBlocked := len(r.blocked()) > 0 && r.Steps[0].Kind == kindUndo
-	allow(api.RunMigrate, (forward && !r.Early || undoBlocked) && deployed != r.Hash) // without a deployed version, it needs a new name
+	allow(workflowapi.RunMigrate, (forward && !r.Early || undoBlocked) && deployed != r.Hash) // without a deployed version, it needs a new name
 	allow(workflowapi.Extend, r.extendable())
 	if r.closable() {
 		all = append(all, workflowapi.Close)
@@ -161,7 +160,7 @@ func (r *run) actions(deployed string) []string {
 	if r.rerunnable() && deployed != "" {
 		all = append(all, workflowapi.Rerun)
 	} else if r.rerunnable() {
-		all = append(all, api.RunMigrate)
+		all = append(all, workflowapi.RunMigrate)
 	}
 	return all
 }
@@ -169,7 +168,7 @@ func (r *run) actions(deployed string) []string {
 // checkAllowed returns an error that says why an action does not apply to the run.
 func (r *run) checkAllowed(name, deployed string) error {
 	allowed := r.actions(deployed)
-	switch needsCode := name == api.RunMigrate || name == workflowapi.Rerun && r.rerunnable(); {
+	switch needsCode := name == workflowapi.RunMigrate || name == workflowapi.Rerun && r.rerunnable(); {
 	case needsCode && deployed == "":
 		return fmt.Errorf("the workflow %s is not deployed; if it was renamed, move the run with signalbox workflow migrate --to NEW_NAME", r.Workflow)
 	case slices.Contains(allowed, name):
@@ -189,26 +188,26 @@ func (r *run) checkAllowed(name, deployed string) error {
 	return fmt.Errorf("%s does not apply to this run, whose state is %s; possible actions: %s", name, state, cmp.Or(strings.Join(allowed, ", "), "none"))
 }
 
-func (m *Runner) apply(ctx context.Context, r *run, a action, out *api.WorkflowOutcome) (err error) {
+func (m *Runner) apply(ctx context.Context, r *run, a action, out *workflowapi.WorkflowOutcome) (err error) {
 	var warnings []string
 	defer func() { out.Warning = strings.Join(warnings, "\n") }()
 	deployed := m.deployed(r.Workflow)
 	switch {
 	case r.MovedTo != "":
 		return movedError(r.MovedTo)
-	case r.MovingTo != "" && (a.name == api.RunRetry || a.To == r.MovingTo):
+	case r.MovingTo != "" && (a.name == workflowapi.RunRetry || a.To == r.MovingTo):
 		out.Changed, out.Detail = true, "completes the move to "+r.MovingTo
 		return nil
 	case r.MovingTo != "":
 		return fmt.Errorf("the run is being moved to %s; retry it to complete that", r.MovingTo)
-	case a.name == api.RunSignal:
+	case a.name == workflowapi.RunSignal:
 		out.Detail, err = m.sendSignal(ctx, r, a)
 		return err
 	case a.To != "" && a.To != r.Workflow:
 		changes, err := m.beginMove(ctx, r, a)
 		out.Detail, warnings = changes.describe()
 		return err
-	case a.name == api.RunMigrate && deployed == r.Hash:
+	case a.name == workflowapi.RunMigrate && deployed == r.Hash:
 		out.Detail = "the run already uses the deployed version"
 		return nil
 	}
@@ -216,15 +215,15 @@ func (m *Runner) apply(ctx context.Context, r *run, a action, out *api.WorkflowO
 		return err
 	}
 	switch a.name {
-	case api.RunRetry:
+	case workflowapi.RunRetry:
 		out.Step, err = r.retry(a)
-	case api.RunSettle:
+	case workflowapi.RunSettle:
 		if err = m.checkResult(r, a); err == nil {
 			out.Step, err = r.settle(a)
 		}
-	case api.RunCancel:
+	case workflowapi.RunCancel:
 		out.Detail = r.cancel(a)
-	case api.RunResume:
+	case workflowapi.RunResume:
 		r.resume(a.account, a.Confirm == nil || *a.Confirm)
 	case workflowapi.Rerun:
 		warnings, err = m.rerun(ctx, r, a, deployed)
@@ -258,7 +257,7 @@ func (m *Runner) sendSignal(ctx context.Context, r *run, a action) (detail strin
 }
 
 func (r *run) cancel(a action) (detail string) {
-	e := api.WorkflowEvent{Kind: api.RunCancel, By: a.account, Error: bounded(api.WorkflowError{Code: "workflow.canceled", Message: cmp.Or(a.Reason, "no reason was given")})}
+	e := workflowapi.WorkflowEvent{Kind: workflowapi.RunCancel, By: a.account, Error: bounded(workflowapi.WorkflowError{Code: "workflow.canceled", Message: cmp.Or(a.Reason, "no reason was given")})}
 	if r.Damaged {
 		r.note(e)
 		r.State, r.Ending, r.Error, r.Parked = odb.WorkflowCancelled, odb.WorkflowCancelled, e.Error, nil
@@ -282,7 +281,7 @@ func (r *run) cancel(a action) (detail string) {
 
 // resume continues a paused run, or changes whether its next steps need a confirmation.
 func (r *run) resume(account string, confirm bool) {
-	r.note(api.WorkflowEvent{Kind: api.RunResume, By: account})
+	r.note(workflowapi.WorkflowEvent{Kind: workflowapi.RunResume, By: account})
 	r.Confirm = confirm
 	if r.State != odb.WorkflowPaused {
 		return

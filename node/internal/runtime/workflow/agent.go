@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -34,13 +34,15 @@ func markSignalID(c *service.Call, id string) string {
 	return agentPrefix + digest(id)
 }
 
-func isFromAgent(e api.WorkflowEvent) bool { return strings.HasPrefix(e.Key, agentPrefix) }
+func isFromAgent(e workflowapi.WorkflowEvent) bool { return strings.HasPrefix(e.Key, agentPrefix) }
 
 // mayConsume reports whether the pending wait accepts a stored signal from its sender.
-func (r *run) mayConsume(e api.WorkflowEvent) bool { return r.question() == "" || !isFromAgent(e) }
+func (r *run) mayConsume(e workflowapi.WorkflowEvent) bool {
+	return r.question() == "" || !isFromAgent(e)
+}
 
 // checkSender rejects an agent's signal to the pending wait for a person.
-func (r *run) checkSender(e api.WorkflowEvent) error {
+func (r *run) checkSender(e workflowapi.WorkflowEvent) error {
 	if slices.Contains(r.awaits(), e.Name) && !r.mayConsume(e) {
 		return errApprovalRequired
 	}
@@ -62,7 +64,7 @@ type AgentRun struct {
 	State    odb.WorkflowState
 	Question string
 	Result   []byte
-	Error    *api.WorkflowError // not suitable for the agent as it is
+	Error    *workflowapi.WorkflowError // not suitable for the agent as it is
 }
 
 // ReadAgentRun returns a run of the given [service.Agent.Caller]. The error is NotFound for any other run.

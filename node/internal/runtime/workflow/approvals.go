@@ -4,16 +4,16 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
 // Approval is a run's pending wait for a person. A run has at most one.
 type Approval struct {
 	// Run has the version to send with the response, so that only the first response is accepted.
-	Run api.WorkflowRunRef
+	Run workflowapi.WorkflowRunRef
 	// Text is the question. It is empty without the permission, or if the run's content is hidden. The
 	// caller must mask secrets in it.
 	Text    string
@@ -42,7 +42,7 @@ func (m *Runner) Approvals(ctx context.Context, q odb.WorkflowQuery, permission 
 			continue
 		}
 		a := Approval{
-			Run:     api.WorkflowRunRef{Workflow: r.Workflow, ID: r.ID, Version: r.Version},
+			Run:     workflowapi.WorkflowRunRef{Workflow: r.Workflow, ID: r.ID, Version: r.Version},
 			Signals: r.awaits(),
 			Since:   r.Wait.Began,
 			Due:     r.Due,

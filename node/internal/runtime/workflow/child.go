@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -38,7 +38,7 @@ type childOutcome struct {
 	workflow, id string
 	state        odb.WorkflowState
 	result       json.RawMessage
-	err          *api.WorkflowError
+	err          *workflowapi.WorkflowError
 	repairs      repairs // what a rerun of the parent must know
 }
 
@@ -125,7 +125,7 @@ func (r *run) newChild(e *event, hash string) *run {
 	}
 	child.OnceTracked = true
 	child.Parent = &parentLink{Workflow: r.Workflow, ID: r.ID, Depth: depth + 1, Width: width * (r.Requests - r.Group + 1)}
-	child.note(api.WorkflowEvent{Kind: kindStart, Input: e.Input, CID: r.CID})
+	child.note(workflowapi.WorkflowEvent{Kind: kindStart, Input: e.Input, CID: r.CID})
 	return child
 }
 
@@ -150,7 +150,7 @@ func (r *run) childOutcome(state odb.WorkflowState) childOutcome {
 		o.result = orNull(r.result())
 		return o
 	}
-	o.err = &api.WorkflowError{Code: "workflow.canceled", Message: "the child run has ended as " + string(state)}
+	o.err = &workflowapi.WorkflowError{Code: "workflow.canceled", Message: "the child run has ended as " + string(state)}
 	if r.Error != nil {
 		o.err = new(*r.Error)
 	}
@@ -178,7 +178,7 @@ func (r *run) endChild(o childOutcome) bool {
 	}
 	if requested := r.events[at]; requested.isOpenChild() {
 		e := event{Of: at, Ended: o.state}
-		e.WorkflowEvent = api.WorkflowEvent{Kind: kindChildEnd, Name: requested.Name, Service: o.workflow, Run: o.id, Result: o.result, Error: o.err}
+		e.WorkflowEvent = workflowapi.WorkflowEvent{Kind: kindChildEnd, Name: requested.Name, Service: o.workflow, Run: o.id, Result: o.result, Error: o.err}
 		if r.checkCapacity(0, len(o.result)-maxHistory) != nil { // as for a step; the run parks at its next replay
 			e.Result = nil
 		}
@@ -222,12 +222,12 @@ func (r *run) owesContact() bool {
 }
 
 // describeChildren returns the child runs since the latest rerun or restart, without content.
-func (r *run) describeChildren() (all []api.WorkflowEvent) {
+func (r *run) describeChildren() (all []workflowapi.WorkflowEvent) {
 	for _, e := range r.events {
 		if e.Kind != kindChild || e.Index == 0 {
 			continue
 		}
-		child := api.WorkflowEvent{Kind: kindChild, Name: e.Name, Service: e.Service, Run: e.Run, Began: e.At, Status: "open"}
+		child := workflowapi.WorkflowEvent{Kind: kindChild, Name: e.Name, Service: e.Service, Run: e.Run, Began: e.At, Status: "open"}
 		if e.end != nil {
 			child.At, child.Status = e.end.At, string(e.end.Ended)
 		}

@@ -12,7 +12,6 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/workflowapi"
@@ -55,7 +54,7 @@ func (tree) Handle(ctx context.Context, c *service.Call) ([]byte, error) {
 			q.Steps = append(q.Steps, stepRequest{Name: child.Name, Service: "saga", Input: string(encode(child)), Undo: "reverse " + child.Name, Child: true})
 		}
 	case b.Fail || slices.ContainsFunc(recorded.History, func(entry []any) bool { return entry[5] != nil }):
-		q.Fail = &api.WorkflowError{Code: "no", Message: "no"}
+		q.Fail = &workflowapi.WorkflowError{Code: "no", Message: "no"}
 	default:
 		q.Result = new("1")
 	}
@@ -121,20 +120,20 @@ func openTestDB(t *testing.T) *sqldb.DB {
 func operate(ctx context.Context, m *Runner, l *ledger, root string) odb.WorkflowState {
 	open, _ := m.List(ctx, workflowapi.ListWorkflowRunsInput{State: "open"})
 	for _, r := range open.Items {
-		a := api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: r.Workflow, ID: r.ID, Version: r.Version}}}
+		a := workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: r.Workflow, ID: r.ID, Version: r.Version}}}
 		switch {
 		case r.State == string(odb.WorkflowPaused):
 			a.Confirm = new(false)
-			m.Act(ctx, api.RunResume, "operator", a)
-		case r.Reason != api.ParkedUnknown:
+			m.Act(ctx, workflowapi.RunResume, "operator", a)
+		case r.Reason != workflowapi.ParkedUnknown:
 		case slices.Contains(l.entries(), r.Pending[0].Service):
 			a.Result = []byte("1")
-			m.Act(ctx, api.RunSettle, "operator", a)
-		case slices.Contains(r.Actions, api.RunRetry):
-			m.Act(ctx, api.RunRetry, "operator", a)
+			m.Act(ctx, workflowapi.RunSettle, "operator", a)
+		case slices.Contains(r.Actions, workflowapi.RunRetry):
+			m.Act(ctx, workflowapi.RunRetry, "operator", a)
 		default:
 			a.Fail = "it did not happen"
-			m.Act(ctx, api.RunSettle, "operator", a)
+			m.Act(ctx, workflowapi.RunSettle, "operator", a)
 		}
 	}
 	r, _ := m.Show(ctx, "saga", root, content.Permission{})
@@ -158,7 +157,7 @@ func TestChildrenAgainstModel(t *testing.T) {
 				m, start, stop := startRunnerOf(t, store, l, tree{saga{service.Compiled("saga")}})
 				start(string(encode(root)))
 				if round == cancelInRound {
-					m.Act(ctx, api.RunCancel, "operator", api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "saga", ID: "r"}}})
+					m.Act(ctx, workflowapi.RunCancel, "operator", workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: "saga", ID: "r"}}})
 				}
 				testkit.Eventually(t, "a write fails, or the root ends", func() bool {
 					state = operate(ctx, m, l, "r")
@@ -253,7 +252,7 @@ func TestRerunStartsOtherChildren(t *testing.T) {
 	r.accept(requestChildren(1))
 	first := r.openChildren()[0].Run
 	r.endChild(childOutcome{workflow: "f", id: first, state: odb.WorkflowDone})
-	r.accept(request{Fail: &api.WorkflowError{}})
+	r.accept(request{Fail: &workflowapi.WorkflowError{}})
 	r.startAgain("", "operator")
 	r.accept(requestChildren(1))
 	r.endChild(childOutcome{workflow: "f", id: first, state: odb.WorkflowDone}) // a repeated report
@@ -272,7 +271,7 @@ func TestClosingReachesChildrenButNotTheirUnknownOutcomes(t *testing.T) {
 	if child.followParent(parent); child.State.Finished() || parent.State.Finished() || len(child.with(stepUnknown)) != 1 {
 		t.Fatalf("got the parent %s and the child %s, want both to wait for the unknown outcome", parent.State, child.State)
 	}
-	child.settle(action{WorkflowAction: api.WorkflowAction{Result: []byte("1")}})
+	child.settle(action{WorkflowAction: workflowapi.WorkflowAction{Result: []byte("1")}})
 	child.unwind()
 	parent.endChild(child.childOutcome(child.State))
 	if parent.unwind(); len(child.Steps) > 0 || !parent.State.Finished() || parent.rerunnable() {

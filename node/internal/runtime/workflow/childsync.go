@@ -7,8 +7,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -41,7 +41,7 @@ func (m *Runner) checkChildren(q request) (obstacle *parking) {
 			continue
 		}
 		if _, err := m.childVersion(s.Name, s.Service); err != nil {
-			return &parking{Reason: api.ParkedStepFailed, Problem: err.Error()}
+			return &parking{Reason: workflowapi.ParkedStepFailed, Problem: err.Error()}
 		}
 		m.cfg.Services.Validator(s.Service).Validate(orNull([]byte(s.Input)), func(v service.Violation) {
 			problem := fmt.Sprintf("the input of child %.200q does not match the schema of %s", s.Name, s.Service)
@@ -51,7 +51,7 @@ func (m *Runner) checkChildren(q request) (obstacle *parking) {
 			if v.Names { // any other message can quote a value
 				problem += ": " + v.Message
 			}
-			obstacle = &parking{Reason: api.ParkedCodeFailed, Problem: textlimit.Bytes(problem, maxText)}
+			obstacle = &parking{Reason: workflowapi.ParkedCodeFailed, Problem: textlimit.Bytes(problem, maxText)}
 		})
 	}
 	return obstacle
@@ -65,7 +65,7 @@ func (x *execution) contactRelatives(ctx context.Context, r *run) error {
 	}
 	err := x.syncChildren(ctx, r)
 	if missing, ok := errors.AsType[missingChildError](err); ok {
-		r.park(api.ParkedStepFailed, missing.Error())
+		r.park(workflowapi.ParkedStepFailed, missing.Error())
 		return nil
 	}
 	if err != nil {

@@ -3,7 +3,6 @@ package workflow
 import (
 	"cmp"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
@@ -28,8 +27,8 @@ func (r *run) closable() bool {
 
 // close ends an open run without its undo, or records that a failed one needs no action.
 func (r *run) close(a action) (detail string, warnings []string) {
-	e := api.WorkflowEvent{Kind: workflowapi.Close, By: a.account}
-	e.Error = bounded(api.WorkflowError{Code: "workflow.closed", Message: cmp.Or(a.Reason, "no reason was given")})
+	e := workflowapi.WorkflowEvent{Kind: workflowapi.Close, By: a.account}
+	e.Error = bounded(workflowapi.WorkflowError{Code: "workflow.closed", Message: cmp.Or(a.Reason, "no reason was given")})
 	r.note(e)
 	r.Closed = true
 	if r.State.Finished() {
@@ -68,9 +67,9 @@ func (r *run) close(a action) (detail string, warnings []string) {
 
 // abandon moves a step or undo without an outcome into the history of a closed run.
 func (r *run) abandon(s *step) {
-	s.Error = &api.WorkflowError{Code: "workflow.skipped", Message: "the run was closed before this had an effect"}
+	s.Error = &workflowapi.WorkflowError{Code: "workflow.skipped", Message: "the run was closed before this had an effect"}
 	if s.Doubt {
-		s.Error = &api.WorkflowError{Code: "workflow.unsettled", Message: "the run was closed although this may have happened"}
+		s.Error = &workflowapi.WorkflowError{Code: "workflow.unsettled", Message: "the run was closed although this may have happened"}
 		r.NoRerun = closedWithDoubt
 	} else if s.Kind == kindUndo {
 		r.NoRerun = cmp.Or(r.NoRerun, closedWithoutUndo)

@@ -1,14 +1,14 @@
 package workflow
 
-import "signalbox.internal/node/api"
+import "signalbox.internal/node/wire/workflowapi"
 
 // removeContent removes the inputs, results and error details of a run and its events.
-func removeContent(d *api.WorkflowRunDetail) {
+func removeContent(d *workflowapi.WorkflowRunDetail) {
 	d.Input = nil
 	d.Result = nil
 	d.Ask = ""
 	d.Error = withoutDetails(d.Error)
-	for _, events := range [][]api.WorkflowEvent{d.Pending, d.Events} {
+	for _, events := range [][]workflowapi.WorkflowEvent{d.Pending, d.Events} {
 		for i := range events {
 			removeEventContent(&events[i])
 		}
@@ -17,7 +17,7 @@ func removeContent(d *api.WorkflowRunDetail) {
 	removeEventContent(d.Requested)
 }
 
-func removeEventContent(e *api.WorkflowEvent) {
+func removeEventContent(e *workflowapi.WorkflowEvent) {
 	if e == nil {
 		return
 	}
@@ -27,7 +27,7 @@ func removeEventContent(e *api.WorkflowEvent) {
 	e.Error = withoutDetails(e.Error)
 }
 
-func withoutDetails(e *api.WorkflowError) *api.WorkflowError {
+func withoutDetails(e *workflowapi.WorkflowError) *workflowapi.WorkflowError {
 	if e == nil {
 		return nil
 	}

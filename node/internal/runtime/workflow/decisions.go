@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/workflowapi"
 )
@@ -17,7 +16,7 @@ import (
 // that was listed, or 0.
 func (r *run) checkUnchanged(a action, version int64) error {
 	switch {
-	case version == r.Version, a.name == api.RunSignal && r.hasSignal(a.signal()):
+	case version == r.Version, a.name == workflowapi.RunSignal && r.hasSignal(a.signal()):
 		return nil
 	case version != 0:
 		return errors.New("the run has changed since it was listed; look at it again")
@@ -56,7 +55,7 @@ func (r *run) rivalRepair(a action) *event {
 // mayBeRepeated reports whether a decision without a version could be meant for an earlier attempt or step.
 func (r *run) mayBeRepeated(a action) bool {
 	s, err := choose(r.blocked(), a.Step)
-	if err != nil || a.name != api.RunRetry && a.name != api.RunSettle {
+	if err != nil || a.name != workflowapi.RunRetry && a.name != workflowapi.RunSettle {
 		return false
 	}
 	return r.OldDecisions && s.Status == stepUnknown || slices.ContainsFunc(r.events, func(e *event) bool {
@@ -64,9 +63,9 @@ func (r *run) mayBeRepeated(a action) bool {
 			return false
 		}
 		if s.Status == stepUnknown {
-			return e.settled() || e.Kind == api.RunRetry
+			return e.settled() || e.Kind == workflowapi.RunRetry
 		}
-		return e.settled() && a.name == api.RunSettle
+		return e.settled() && a.name == workflowapi.RunSettle
 	})
 }
 
@@ -102,7 +101,7 @@ func (r *run) retry(a action) (name string, err error) {
 		}
 		steps = []*step{s}
 	}
-	e := api.WorkflowEvent{Kind: api.RunRetry, By: a.account}
+	e := workflowapi.WorkflowEvent{Kind: workflowapi.RunRetry, By: a.account}
 	for _, s := range steps {
 		if s.Status == stepUnknown { // the operator states that it did not happen
 			s.Doubt = false
@@ -147,7 +146,7 @@ func (r *run) settle(a action) (name string, err error) {
 	case s.Status == stepTooLarge:
 		return "", errors.New("the step has happened; settle it with a smaller result, or cancel the run")
 	default:
-		s.Error = bounded(api.WorkflowError{Code: "workflow.step_failed", Message: a.Fail, Status: http.StatusUnprocessableEntity})
+		s.Error = bounded(workflowapi.WorkflowError{Code: "workflow.step_failed", Message: a.Fail, Status: http.StatusUnprocessableEntity})
 	}
 	s.By = a.account
 	r.disarm()

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -24,15 +24,15 @@ func (m *Runner) deployed(workflow string) string {
 }
 
 // Show returns a run. It omits the content unless p grants it.
-func (m *Runner) Show(ctx context.Context, workflow, id string, p content.Permission) (api.WorkflowRunDetail, error) {
+func (m *Runner) Show(ctx context.Context, workflow, id string, p content.Permission) (workflowapi.WorkflowRunDetail, error) {
 	r, err := m.load(ctx, digest(workflow, id))
 	if odb.KindOf(err) == odb.NotFound {
 		err = notFound(workflow, id)
 	}
 	if err != nil {
-		return api.WorkflowRunDetail{}, err
+		return workflowapi.WorkflowRunDetail{}, err
 	}
-	out := api.WorkflowRunDetail{WorkflowRun: m.describe(r), Error: r.Error, Events: []api.WorkflowEvent{}}
+	out := workflowapi.WorkflowRunDetail{WorkflowRun: m.describe(r), Error: r.Error, Events: []workflowapi.WorkflowEvent{}}
 	out.Ask, out.Children = r.question(), r.describeChildren()
 	for i, s := range r.Steps {
 		out.Pending[i].Input = s.Input
@@ -58,9 +58,9 @@ func (m *Runner) Show(ctx context.Context, workflow, id string, p content.Permis
 }
 
 // describe needs only the run's head.
-func (m *Runner) describe(r *run) api.WorkflowRun {
+func (m *Runner) describe(r *run) workflowapi.WorkflowRun {
 	open := !r.State.Finished()
-	out := api.WorkflowRun{
+	out := workflowapi.WorkflowRun{
 		Workflow: r.Workflow, ID: r.ID, State: string(r.State), Step: r.Step, Reason: r.Reason, Problem: r.problem(), Hash: r.Hash, Version: r.Version,
 		Started: r.Started, Updated: r.Updated, Overdue: r.overdue(), Undoing: open && r.Ending != "" && !r.Closed, Awaits: r.awaits(),
 		CID: r.CID, Channel: m.currentName(r.Origin), Rule: r.Rule, Keys: r.Keys, Actions: r.actions(m.deployed(r.Workflow)),
@@ -71,7 +71,7 @@ func (m *Runner) describe(r *run) api.WorkflowRun {
 	}
 	out.OpenChildren = r.OpenChildren
 	if r.Parent != nil {
-		out.Parent = &api.WorkflowRunRef{Workflow: r.Parent.Workflow, ID: r.Parent.ID}
+		out.Parent = &workflowapi.WorkflowRunRef{Workflow: r.Parent.Workflow, ID: r.Parent.ID}
 	}
 	if r.Timer != "" {
 		out.Due = r.Due
@@ -119,7 +119,7 @@ func (r *run) problem() string {
 		return "the run was restored, and later steps may have happened. Check the remote systems, then resume it"
 	case r.Parked != nil && r.Bytes > maxHistory:
 		return r.Parked.Problem + ". The run can only be canceled"
-	case r.Parked != nil && r.Parked.Reason == api.ParkedStepFailed:
+	case r.Parked != nil && r.Parked.Reason == workflowapi.ParkedStepFailed:
 		return r.Parked.Problem + ". Then retry the run, or cancel it"
 	case r.Parked != nil:
 		return r.Parked.Problem + ". Deploy a correction and migrate the run, or cancel it"
@@ -147,5 +147,5 @@ func (s *step) problem() string {
 	case stepRetrying:
 		text = "%s failed and will be retried: %s"
 	}
-	return fmt.Sprintf(text, title(s.WorkflowEvent), cmp.Or(s.Error, &api.WorkflowError{}).Message)
+	return fmt.Sprintf(text, title(s.WorkflowEvent), cmp.Or(s.Error, &workflowapi.WorkflowError{}).Message)
 }

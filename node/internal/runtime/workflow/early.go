@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -25,7 +25,7 @@ func (r *run) expectStart(hash string) {
 	r.head = head{Format: formatPatterns, Rule: r.Rule, patterns: patterns{Early: true}}
 	r.events, r.saved = nil, 0
 	r.Hash, r.State = hash, odb.WorkflowWaiting
-	r.note(api.WorkflowEvent{Kind: kindEarly})
+	r.note(workflowapi.WorkflowEvent{Kind: kindEarly})
 	r.arm(earlyLifetime)
 }
 
@@ -35,14 +35,14 @@ func (r *run) holdsEarlySignals() bool {
 }
 
 func (r *run) expireEarlySignals() {
-	r.end(odb.WorkflowCancelled, api.WorkflowEvent{Kind: api.RunCancel, Error: &api.WorkflowError{
+	r.end(odb.WorkflowCancelled, workflowapi.WorkflowEvent{Kind: workflowapi.RunCancel, Error: &workflowapi.WorkflowError{
 		Code:    codeNotFound,
 		Message: "the run did not start within 7 days of its first signal, so its signals have expired",
 	}})
 }
 
 // makeRoomForEarly prepares a record of early signals for another one. Beyond its limits, the sender must retry.
-func (m *Runner) makeRoomForEarly(r *run, e api.WorkflowEvent) error {
+func (m *Runner) makeRoomForEarly(r *run, e workflowapi.WorkflowEvent) error {
 	if !r.holdsEarlySignals() {
 		r.expectStart(m.deployed(r.Workflow))
 	}
@@ -57,7 +57,7 @@ type updater func(ctx context.Context, workflow, id string, change func(*run) er
 
 // updateForSignal calls update. If the run does not exist and its workflow declares its signals, it changes a new
 // record of early signals instead.
-func (m *Runner) updateForSignal(ctx context.Context, update updater, to api.WorkflowRunRef, change func(*run) error) (*run, error) {
+func (m *Runner) updateForSignal(ctx context.Context, update updater, to workflowapi.WorkflowRunRef, change func(*run) error) (*run, error) {
 	for {
 		r, missing := update(ctx, to.Workflow, to.ID, change)
 		if r != nil || odb.KindOf(missing) != odb.NotFound {

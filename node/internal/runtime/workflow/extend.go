@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire/workflowapi"
 )
 
@@ -25,6 +24,6 @@ func (r *run) extend(a action) error {
 	}
 	r.arm(d)
 	r.Wait.Due = a.Until.UTC()
-	r.note(api.WorkflowEvent{Kind: workflowapi.Extend, Name: r.Wait.Name, By: a.account, Due: r.Wait.Due})
+	r.note(workflowapi.WorkflowEvent{Kind: workflowapi.Extend, Name: r.Wait.Name, By: a.account, Due: r.Wait.Due})
 	return nil
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -103,13 +103,13 @@ func classify(e *service.Error, effect, uncertain bool) outcomeClass {
 	return retryable
 }
 
-func storedError(e *service.Error) *api.WorkflowError {
+func storedError(e *service.Error) *workflowapi.WorkflowError {
 	fault := e.Fault()
-	return bounded(api.WorkflowError{Code: e.Code, Message: fault.Message, Status: fault.Status, Details: encode(e.Details)})
+	return bounded(workflowapi.WorkflowError{Code: e.Code, Message: fault.Message, Status: fault.Status, Details: encode(e.Details)})
 }
 
 // bounded returns an error that is small enough to store.
-func bounded(e api.WorkflowError) *api.WorkflowError {
+func bounded(e workflowapi.WorkflowError) *workflowapi.WorkflowError {
 	e.Code, e.Message = textlimit.Prefix(e.Code, maxText/10), textlimit.Bytes(e.Message, maxText)
 	if len(e.Details) > maxDetails || string(e.Details) == "null" {
 		e.Details = nil

@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -153,12 +153,12 @@ func TestFaultAtEveryWrite(t *testing.T) {
 		}
 		testkit.Eventually(t, id+": the run fails", func() bool {
 			r, _ := m.Show(t.Context(), "saga", id, content.Permission{})
-			if r.Reason == api.ParkedUnknown && store.crash {
-				decision := api.RunRetry
+			if r.Reason == workflowapi.ParkedUnknown && store.crash {
+				decision := workflowapi.RunRetry
 				if slices.Contains(l.entries(), r.Pending[0].Service) {
-					decision = api.RunSettle
+					decision = workflowapi.RunSettle
 				}
-				m.Act(t.Context(), decision, "operator", api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "saga", ID: id}}, Result: []byte("1")})
+				m.Act(t.Context(), decision, "operator", workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: "saga", ID: id}}, Result: []byte("1")})
 			}
 			return r.State == "failed"
 		})

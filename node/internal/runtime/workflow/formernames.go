@@ -9,10 +9,10 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -136,7 +136,7 @@ func (m *Runner) startedBefore(ctx context.Context, c *service.Call, id *string)
 
 // formerSignalID returns the default ID under which a run has received a signal while its workflow had another
 // name, or else e.Key.
-func (m *Runner) formerSignalID(ctx context.Context, c *service.Call, to api.WorkflowRunRef, e api.WorkflowEvent) (string, error) {
+func (m *Runner) formerSignalID(ctx context.Context, c *service.Call, to workflowapi.WorkflowRunRef, e workflowapi.WorkflowEvent) (string, error) {
 	names, err := m.formerNamesOf(ctx, to.Workflow)
 	if err != nil || len(names) == 0 {
 		return e.Key, err

@@ -7,8 +7,8 @@ import (
 	"strconv"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -101,7 +101,7 @@ func (m *Runner) runID(ctx context.Context, c *service.Call, id, former string) 
 }
 
 // signalID returns former if an earlier attempt at the request has sent e under it, and otherwise the ID of e.
-func (r *run) signalID(e api.WorkflowEvent, former string) string {
+func (r *run) signalID(e workflowapi.WorkflowEvent, former string) string {
 	if former == "" || r.hasSignal(e) {
 		return e.Key
 	}

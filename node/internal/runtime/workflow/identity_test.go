@@ -4,12 +4,12 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 func TestOneRequestAdoptsTheSignalOfAnEarlierRelease(t *testing.T) {
-	signal := func(key, service string) api.WorkflowEvent {
-		return api.WorkflowEvent{Kind: kindSignal, Name: "scanned", Key: key, Service: service}
+	signal := func(key, service string) workflowapi.WorkflowEvent {
+		return workflowapi.WorkflowEvent{Kind: kindSignal, Name: "scanned", Key: key, Service: service}
 	}
 	r := newTestRun()
 	r.note(signal("outdated", "scan"))

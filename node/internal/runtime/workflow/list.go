@@ -24,8 +24,8 @@ func openStates() []odb.WorkflowState {
 }
 
 // List returns one page of runs, without their content.
-func (m *Runner) List(ctx context.Context, q workflowapi.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error) {
-	out := api.List[api.WorkflowRun]{Items: []api.WorkflowRun{}}
+func (m *Runner) List(ctx context.Context, q workflowapi.ListWorkflowRunsInput) (api.List[workflowapi.WorkflowRun], error) {
+	out := api.List[workflowapi.WorkflowRun]{Items: []workflowapi.WorkflowRun{}}
 	limit := min(cmp.Or(max(int(q.Limit), 0), defaultPage), maxPage)
 	query := odb.WorkflowQuery{Workflow: q.Workflow, Step: q.Step, Reason: q.Reason, Search: q.Q, Limit: limit + 1}
 	switch state := odb.WorkflowState(q.State); {
@@ -51,7 +51,7 @@ func (m *Runner) List(ctx context.Context, q workflowapi.ListWorkflowRunsInput) 
 		out.Next = fmt.Sprintf("%d-%s", rows[limit-1].Started.UnixMicro(), rows[limit-1].Key)
 	}
 	for _, row := range rows {
-		run := api.WorkflowRunDetail{WorkflowRun: m.describe(decodeHead(row, m.cfg.Now()))}
+		run := workflowapi.WorkflowRunDetail{WorkflowRun: m.describe(decodeHead(row, m.cfg.Now()))}
 		removeContent(&run)
 		out.Items = append(out.Items, run.WorkflowRun)
 	}
@@ -59,15 +59,15 @@ func (m *Runner) List(ctx context.Context, q workflowapi.ListWorkflowRunsInput) 
 }
 
 // Workflows returns the workflows that are deployed or have runs, by name.
-func (m *Runner) Workflows(ctx context.Context) ([]api.Workflow, error) {
+func (m *Runner) Workflows(ctx context.Context) ([]workflowapi.Workflow, error) {
 	counts, err := m.cfg.Store.CountWorkflowRuns(ctx, odb.WorkflowQuery{})
 	if err != nil {
 		return nil, err
 	}
 	overdue, err := m.cfg.Store.CountWorkflowRuns(ctx, odb.WorkflowQuery{OverdueBy: overdueAfter})
-	all := map[string]*api.Workflow{}
-	named := func(name string) *api.Workflow {
-		all[name] = cmp.Or(all[name], &api.Workflow{Name: name, Counts: []api.WorkflowCount{}})
+	all := map[string]*workflowapi.Workflow{}
+	named := func(name string) *workflowapi.Workflow {
+		all[name] = cmp.Or(all[name], &workflowapi.Workflow{Name: name, Counts: []workflowapi.WorkflowCount{}})
 		return all[name]
 	}
 	for _, info := range m.cfg.Services.List() {
@@ -82,7 +82,7 @@ func (m *Runner) Workflows(ctx context.Context) ([]api.Workflow, error) {
 	for _, c := range counts {
 		w := named(c.Workflow)
 		if n := len(w.Counts); n == 0 || w.Counts[n-1].State != string(c.State) || w.Counts[n-1].Step != c.Step {
-			w.Counts = append(w.Counts, api.WorkflowCount{State: string(c.State), Step: c.Step})
+			w.Counts = append(w.Counts, workflowapi.WorkflowCount{State: string(c.State), Step: c.Step})
 		}
 		w.Counts[len(w.Counts)-1].Runs += c.Runs
 		if c.Hash != w.Hash && !c.State.Finished() && c.Reason != ReasonNotStarted {
@@ -92,7 +92,7 @@ func (m *Runner) Workflows(ctx context.Context) ([]api.Workflow, error) {
 	for _, c := range overdue {
 		named(c.Workflow).Overdue += c.Runs
 	}
-	out := []api.Workflow{}
+	out := []workflowapi.Workflow{}
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		out = append(out, *all[name])
 	}

@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,7 +18,7 @@ func (m *Runner) migrate(ctx context.Context, r *run, hash, account string) (opt
 		return changes, err
 	}
 	r.Hash, r.Parked = hash, nil
-	r.note(api.WorkflowEvent{Kind: api.RunMigrate, Name: hash, By: account})
+	r.note(workflowapi.WorkflowEvent{Kind: workflowapi.RunMigrate, Name: hash, By: account})
 	return changes, nil
 }
 

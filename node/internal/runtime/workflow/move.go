@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -52,7 +52,7 @@ func (m *Runner) beginMove(ctx context.Context, r *run, a action) (c optionChang
 		r.park(reasonMoving, "its move to "+a.To+" is not complete")
 	}
 	r.MovingTo, r.MovingHash = a.To, hash
-	r.note(api.WorkflowEvent{Kind: kindMove, Name: a.To, Service: r.Workflow, By: a.account})
+	r.note(workflowapi.WorkflowEvent{Kind: kindMove, Name: a.To, Service: r.Workflow, By: a.account})
 	if a.DryRun {
 		return c, nil
 	}

@@ -10,10 +10,10 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -118,7 +118,7 @@ func (m *Runner) newRun(c *service.Call, id string) *run {
 	m.addRule(r, r.Origin)
 	_, r.Confirm = m.confirmed.Load(c.Root()) // the restore may have removed this run
 	r.addKeys(c.Keys())
-	r.note(api.WorkflowEvent{Kind: kindStart, Input: c.Input, CID: c.CID})
+	r.note(workflowapi.WorkflowEvent{Kind: kindStart, Input: c.Input, CID: c.CID})
 	return r
 }
 
@@ -147,7 +147,7 @@ func (m *Runner) admit(ctx context.Context, bytes int) error {
 }
 
 // addSignal lets only an awaited signal use the disk's reserve, because its wait would otherwise time out.
-func (m *Runner) addSignal(ctx context.Context, r *run, e api.WorkflowEvent) (duplicate bool, err error) {
+func (m *Runner) addSignal(ctx context.Context, r *run, e workflowapi.WorkflowEvent) (duplicate bool, err error) {
 	if !slices.Contains(r.awaits(), e.Name) && !r.hasSignal(e) {
 		if err := m.admit(ctx, len(e.Input)); err != nil {
 			return false, err
@@ -166,11 +166,11 @@ func (m *Runner) opSignal(ctx context.Context, c *service.Call, args json.RawMes
 	if err := service.DecodeArgs("workflow.signal", args, &a); err != nil {
 		return nil, err
 	}
-	e := api.WorkflowEvent{Kind: kindSignal, Name: a.Name, Input: a.Data, Service: c.Service, CID: c.CID}
+	e := workflowapi.WorkflowEvent{Kind: kindSignal, Name: a.Name, Input: a.Data, Service: c.Service, CID: c.CID}
 	var former string
 	if a.ID == nil {
 		e.Key, former = m.defaultID(c, a.Workflow, a.Run, a.Name, string(a.Data))
-		id, err := m.formerSignalID(ctx, c, api.WorkflowRunRef{Workflow: a.Workflow, ID: a.Run}, e)
+		id, err := m.formerSignalID(ctx, c, workflowapi.WorkflowRunRef{Workflow: a.Workflow, ID: a.Run}, e)
 		if err != nil {
 			return nil, operationError("cannot send the signal", err)
 		}
@@ -178,7 +178,7 @@ func (m *Runner) opSignal(ctx context.Context, c *service.Call, args json.RawMes
 	} else {
 		e.Key = *a.ID
 	}
-	out, err := m.signalFrom(ctx, c, api.WorkflowRunRef{Workflow: a.Workflow, ID: a.Run, Version: a.Version}, e, former)
+	out, err := m.signalFrom(ctx, c, workflowapi.WorkflowRunRef{Workflow: a.Workflow, ID: a.Run, Version: a.Version}, e, former)
 	if err != nil {
 		return nil, operationError("cannot send the signal", err)
 	}
@@ -188,7 +188,7 @@ func (m *Runner) opSignal(ctx context.Context, c *service.Call, args json.RawMes
 }
 
 // signalFrom stores a call's signal unless it is a duplicate. former is that of [Runner.defaultID].
-func (m *Runner) signalFrom(ctx context.Context, c *service.Call, to api.WorkflowRunRef, e api.WorkflowEvent, former string) (out receipt, err error) {
+func (m *Runner) signalFrom(ctx context.Context, c *service.Call, to workflowapi.WorkflowRunRef, e workflowapi.WorkflowEvent, former string) (out receipt, err error) {
 	if err := cmp.Or(checkName("the run's ID", to.ID), checkSignal(e)); err != nil {
 		return out, err
 	}

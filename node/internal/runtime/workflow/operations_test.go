@@ -5,7 +5,7 @@ import (
 	"errors"
 	"testing"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,7 +18,7 @@ func (storeAtReserve) CheckSpace(context.Context, int64) error { return &odb.Low
 
 func TestOnlyAnAwaitedSignalUsesTheReserve(t *testing.T) {
 	m, r := &Runner{cfg: Config{Store: storeAtReserve{}}}, newTestRun()
-	r.acceptWait(api.WorkflowEvent{Kind: kindWait, Name: "ok"}, []string{"ok"}, new("1h"))
+	r.acceptWait(workflowapi.WorkflowEvent{Kind: kindWait, Name: "ok"}, []string{"ok"}, new("1h"))
 	for _, c := range []struct {
 		name, id            string
 		rejected, duplicate bool
@@ -28,7 +28,7 @@ func TestOnlyAnAwaitedSignalUsesTheReserve(t *testing.T) {
 		{name: "ok", id: "2", duplicate: true},
 		{name: "ok", id: "3", rejected: true}, // the wait has ended
 	} {
-		e := api.WorkflowEvent{Kind: kindSignal, Name: c.name, Key: c.id}
+		e := workflowapi.WorkflowEvent{Kind: kindSignal, Name: c.name, Key: c.id}
 		duplicate, err := m.addSignal(t.Context(), r, e)
 		if _, full := errors.AsType[capacityError](err); full != c.rejected || duplicate != c.duplicate || r.hasSignal(e) == c.rejected {
 			t.Errorf("%+v: got duplicate %t, stored %t, %v", c, duplicate, r.hasSignal(e), err)

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 )
 
 // optionChanges describes the options that a migration changes, and those that it cannot.
@@ -138,7 +138,7 @@ func (r *run) applyLost(s *step, c *optionChanges) {
 // could undo all runs, and never overrides an operator's extension.
 func (r *run) adoptWait(q request, c *optionChanges) error {
 	probe := &run{odbTime: r.Wait.Began}
-	probe.note(api.WorkflowEvent{Kind: kindStart})
+	probe.note(workflowapi.WorkflowEvent{Kind: kindStart})
 	if err := probe.accept(q); err != nil {
 		return err
 	}

@@ -3,7 +3,7 @@ package workflow
 import (
 	"context"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -35,7 +35,7 @@ func (m *Runner) admitRequest(ctx context.Context, r *run, q request) (*parking,
 	}
 	if r.Format < formatPatterns {
 		if err := m.admitPatterns(ctx); odb.KindOf(err) == odb.Invalid {
-			return &parking{Reason: api.ParkedStepFailed, Problem: err.Error()}, nil
+			return &parking{Reason: workflowapi.ParkedStepFailed, Problem: err.Error()}, nil
 		} else if err != nil {
 			return nil, odb.Errorf(odb.Unavailable, "continue run", r.ID, "%w", err)
 		}

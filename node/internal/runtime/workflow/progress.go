@@ -5,26 +5,26 @@ import (
 	"encoding/json"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
 // progress is a run as a service reads it.
 type progress struct {
-	Workflow string             `json:"workflow"`
-	ID       string             `json:"id"`
-	State    odb.WorkflowState  `json:"state"`
-	Finished bool               `json:"finished"`
-	Step     string             `json:"step"`
-	Reason   string             `json:"reason"`
-	Awaits   []string           `json:"awaits"`
-	Ask      string             `json:"ask"`
-	Result   json.RawMessage    `json:"result"`
-	Error    *api.WorkflowError `json:"error"`
-	Version  int64              `json:"version"`
-	Started  time.Time          `json:"started"`
-	Updated  time.Time          `json:"updated"`
+	Workflow string                     `json:"workflow"`
+	ID       string                     `json:"id"`
+	State    odb.WorkflowState          `json:"state"`
+	Finished bool                       `json:"finished"`
+	Step     string                     `json:"step"`
+	Reason   string                     `json:"reason"`
+	Awaits   []string                   `json:"awaits"`
+	Ask      string                     `json:"ask"`
+	Result   json.RawMessage            `json:"result"`
+	Error    *workflowapi.WorkflowError `json:"error"`
+	Version  int64                      `json:"version"`
+	Started  time.Time                  `json:"started"`
+	Updated  time.Time                  `json:"updated"`
 }
 
 // loadCurrent loads a started run, and follows its moves.

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -21,7 +21,7 @@ func ask(r *run) {
 
 func TestOnlyOneResponseCounts(t *testing.T) {
 	respond := func(r *run, name string, current bool) error {
-		e, err := r.screen(api.WorkflowEvent{Kind: kindSignal, Name: name, Key: odb.NewID()}, nil, current)
+		e, err := r.screen(workflowapi.WorkflowEvent{Kind: kindSignal, Name: name, Key: odb.NewID()}, nil, current)
 		if err == nil {
 			_, err = r.signal(e)
 		}
@@ -63,7 +63,7 @@ func TestEarlySignalsAreBoundedAndExpire(t *testing.T) {
 	early := m.blankRun("f", "1")
 	early.expectStart("")
 	for i := range maxEarlySignals + 1 {
-		_, err := m.receive(t.Context(), early, api.WorkflowEvent{Kind: kindSignal, Name: "s", Key: fmt.Sprint(i)}, 0)
+		_, err := m.receive(t.Context(), early, workflowapi.WorkflowEvent{Kind: kindSignal, Name: "s", Key: fmt.Sprint(i)}, 0)
 		if rejected := odb.KindOf(err) == odb.NotFound; rejected != (i == maxEarlySignals) {
 			t.Fatalf("signal %d: got %v", i, err)
 		}

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -21,7 +21,7 @@ type invalidSignalError struct{ error }
 
 // receive adds a signal from a service or an operator to a run. version is the run's version that the sender has
 // seen, or 0.
-func (m *Runner) receive(ctx context.Context, r *run, e api.WorkflowEvent, version int64) (receipt, error) {
+func (m *Runner) receive(ctx context.Context, r *run, e workflowapi.WorkflowEvent, version int64) (receipt, error) {
 	if err := r.checkSender(e); err != nil {
 		return receipt{}, err
 	}
@@ -47,7 +47,7 @@ func (m *Runner) receive(ctx context.Context, r *run, e api.WorkflowEvent, versi
 }
 
 // screen rejects a new signal that is invalid or responds too late, and otherwise completes its data.
-func (r *run) screen(e api.WorkflowEvent, declared *service.Signals, current bool) (_ api.WorkflowEvent, err error) {
+func (r *run) screen(e workflowapi.WorkflowEvent, declared *service.Signals, current bool) (_ workflowapi.WorkflowEvent, err error) {
 	if e.Input, err = declared.Check(e.Name, e.Input); err != nil {
 		return e, invalidSignalError{err}
 	}
@@ -70,7 +70,7 @@ func (m *Runner) signalsOf(ctx context.Context, r *run) (*service.Signals, error
 }
 
 // consumed reports whether a stored signal has ended a wait.
-func (r *run) consumed(signal api.WorkflowEvent) bool {
+func (r *run) consumed(signal workflowapi.WorkflowEvent) bool {
 	return slices.Contains(r.OldSignals, digest(signal.Name, signal.Key)) || slices.ContainsFunc(r.events, func(e *event) bool {
 		return e.Kind == kindWait && e.Signal == signal.Name && r.events[e.Ref].Key == signal.Key
 	})

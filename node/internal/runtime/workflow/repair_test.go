@@ -42,13 +42,13 @@ func TestRerunHasAWholeHistoryAvailable(t *testing.T) {
 }
 
 func TestRerunIgnoresAnEarlierSignalAndTimer(t *testing.T) {
-	r, signal := newTestRun(), api.WorkflowEvent{Kind: kindSignal, Name: "ok", Key: "1"}
+	r, signal := newTestRun(), workflowapi.WorkflowEvent{Kind: kindSignal, Name: "ok", Key: "1"}
 	r.accept(request{Sleep: new("1h")})
 	timer := r.Timer
 	r.signal(signal)
 	r.cancel(action{})
 	r.startAgain("", "operator")
-	r.acceptWait(api.WorkflowEvent{Kind: kindWait, Name: "ok"}, []string{"ok"}, new("1h"))
+	r.acceptWait(workflowapi.WorkflowEvent{Kind: kindWait, Name: "ok"}, []string{"ok"}, new("1h"))
 	duplicate, _ := r.signal(signal)
 	r.resolveWait(r.expired(timer))
 	if r.Wait == nil || !duplicate {
@@ -68,8 +68,8 @@ func TestSecondOperatorNeedsTheVersion(t *testing.T) {
 		"close after an extension": {workflowapi.Extend, workflowapi.Close, "b", false},
 	} {
 		r, second := newTestRun(), action{name: c.second, account: c.account}
-		r.Version, r.Wait = 7, &event{WorkflowEvent: api.WorkflowEvent{Due: time.Now()}}
-		r.note(api.WorkflowEvent{Kind: c.first, By: "a"})
+		r.Version, r.Wait = 7, &event{WorkflowEvent: workflowapi.WorkflowEvent{Due: time.Now()}}
+		r.note(workflowapi.WorkflowEvent{Kind: c.first, By: "a"})
 		if err := r.checkUnchanged(second, 0); (err != nil) != c.conflict || r.checkUnchanged(second, 7) != nil {
 			t.Errorf("%s: got %v, want a conflict: %t", name, err, c.conflict)
 		}
@@ -191,10 +191,10 @@ func storeRun(t *testing.T, m *Runner, workflow, id string) {
 	}
 }
 
-func moveToSaga(ctx context.Context, m *Runner, id string) (api.WorkflowOutcome, error) {
-	out, err := m.Act(ctx, api.RunMigrate, "a", api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "old", ID: id}}, To: "saga"})
+func moveToSaga(ctx context.Context, m *Runner, id string) (workflowapi.WorkflowOutcome, error) {
+	out, err := m.Act(ctx, workflowapi.RunMigrate, "a", workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: "old", ID: id}}, To: "saga"})
 	if err != nil {
-		return api.WorkflowOutcome{}, err
+		return workflowapi.WorkflowOutcome{}, err
 	}
 	return out[0], nil
 }
@@ -256,8 +256,8 @@ func TestRepairWaitsForEveryMember(t *testing.T) {
 	m, _ := idleRunner(t)
 	old := errors.New("node old lacks it")
 	m.cfg.AdmitRepair = func(context.Context) error { return old }
-	request := api.WorkflowAction{Runs: []api.WorkflowRunRef{{Workflow: "saga", ID: "a"}}, Until: time.Now()}
-	for name, want := range map[string]error{workflowapi.Rerun: old, workflowapi.Close: old, workflowapi.Extend: old, api.RunMigrate: nil} {
+	request := workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: "saga", ID: "a"}}, Until: time.Now()}
+	for name, want := range map[string]error{workflowapi.Rerun: old, workflowapi.Close: old, workflowapi.Extend: old, workflowapi.RunMigrate: nil} {
 		if _, err := m.Act(t.Context(), name, "a", request); !errors.Is(err, want) {
 			t.Errorf("%s: got %v, want %v", name, err, want)
 		}

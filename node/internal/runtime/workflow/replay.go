@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -91,14 +91,14 @@ func (m *Runner) replayAfter(ctx context.Context, r *run, hash string, answered 
 }
 
 func parkingFor(err error) *parking {
-	p := &parking{Reason: api.ParkedCodeFailed, Problem: textlimit.Bytes(err.Error(), maxText)}
+	p := &parking{Reason: workflowapi.ParkedCodeFailed, Problem: textlimit.Bytes(err.Error(), maxText)}
 	if _, ok := errors.AsType[sizeError](err); ok {
-		p.Reason = api.ParkedTooLarge
+		p.Reason = workflowapi.ParkedTooLarge
 	}
 	return p
 }
 
-func mismatch(recorded *event, requested api.WorkflowEvent) *parking {
+func mismatch(recorded *event, requested workflowapi.WorkflowEvent) *parking {
 	was, now := title(recorded.WorkflowEvent), title(requested)
 	if was == now {
 		now = "it with another input"
@@ -108,7 +108,7 @@ func mismatch(recorded *event, requested api.WorkflowEvent) *parking {
 	}
 	requested.Name, requested.Service = textlimit.Bytes(requested.Name, maxText), textlimit.Bytes(requested.Service, maxText)
 	return &parking{
-		Reason: api.ParkedNotDeterministic, Recorded: &recorded.WorkflowEvent, Requested: &requested,
+		Reason: workflowapi.ParkedNotDeterministic, Recorded: &recorded.WorkflowEvent, Requested: &requested,
 		Problem: fmt.Sprintf("request %d was %s, but the function now requests %s", recorded.Index, was, now),
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"uuid"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -25,7 +25,7 @@ type request struct {
 	}
 	Value           string
 	Restart, Result *string
-	Fail            *api.WorkflowError
+	Fail            *workflowapi.WorkflowError
 }
 
 type stepRequest struct {
@@ -35,15 +35,15 @@ type stepRequest struct {
 }
 
 // describe returns the request as one event, or one per parallel step.
-func (q request) describe() (all []api.WorkflowEvent) {
+func (q request) describe() (all []workflowapi.WorkflowEvent) {
 	for _, s := range q.Steps {
-		e := api.WorkflowEvent{Kind: kindStep, Name: s.Name, Service: s.Service, Input: orNull([]byte(s.Input))}
+		e := workflowapi.WorkflowEvent{Kind: kindStep, Name: s.Name, Service: s.Service, Input: orNull([]byte(s.Input))}
 		if s.Child {
 			e.Kind = kindChild
 		}
 		all = append(all, e)
 	}
-	e := api.WorkflowEvent{Kind: q.Value}
+	e := workflowapi.WorkflowEvent{Kind: q.Value}
 	switch {
 	case len(all) > 0:
 		return all
@@ -115,12 +115,12 @@ func (r *run) accept(q request) error {
 	return nil
 }
 
-func (r *run) numbered(e api.WorkflowEvent) event {
+func (r *run) numbered(e workflowapi.WorkflowEvent) event {
 	r.Requests++
 	return event{WorkflowEvent: e, Index: r.Requests}
 }
 
-func (r *run) acceptSteps(q request, events []api.WorkflowEvent) (err error) {
+func (r *run) acceptSteps(q request, events []workflowapi.WorkflowEvent) (err error) {
 	if steps := len(q.Steps) - q.children(); steps > maxParallel {
 		return sizeError(fmt.Sprintf("w.parallel has %d steps, but the limit is %d; split the list, or use child workflows", steps, maxParallel))
 	}
@@ -153,7 +153,7 @@ func (s stepRequest) policy() (p policy, err error) {
 }
 
 // title names a request in a message, without its content.
-func title(e api.WorkflowEvent) string {
+func title(e workflowapi.WorkflowEvent) string {
 	switch e.Kind {
 	case kindStep:
 		return fmt.Sprintf("step %.200q (%.200s)", e.Name, e.Service)

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
@@ -112,7 +111,7 @@ func (r *run) startAgain(hash, account string) {
 	r.Ending, r.Error = "", nil
 	r.Closed = false
 	r.State, r.Hash = odb.WorkflowRunning, hash
-	r.note(api.WorkflowEvent{Kind: workflowapi.Rerun, Name: hash, By: account})
+	r.note(workflowapi.WorkflowEvent{Kind: workflowapi.Rerun, Name: hash, By: account})
 }
 
 // rerunWarnings names what a rerun repeats, skips or lacks.

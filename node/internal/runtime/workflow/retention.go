@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -14,7 +14,7 @@ import (
 const stateDeleted odb.WorkflowState = "deleted"
 
 // retainedSignalID returns the ID under which a message retains a signal. A run is retained under its key.
-func retainedSignalID(runKey string, e api.WorkflowEvent) string {
+func retainedSignalID(runKey string, e workflowapi.WorkflowEvent) string {
 	return digest(runKey, e.Name, e.Key)
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -43,7 +44,7 @@ const (
 
 // event is an entry of a run's history. Its JSON is stored.
 type event struct {
-	api.WorkflowEvent
+	workflowapi.WorkflowEvent
 	Index int `json:"index,omitempty"` // position among the function's requests, from 1
 	Ref   int `json:"ref,omitempty"`   // position among the events of the undone step or consumed signal
 	policy
@@ -75,25 +76,25 @@ type step struct {
 
 // parking says why the function cannot continue.
 type parking struct {
-	Reason    string             `json:"reason"`
-	Problem   string             `json:"problem"`
-	Recorded  *api.WorkflowEvent `json:"recorded,omitempty"`
-	Requested *api.WorkflowEvent `json:"requested,omitempty"`
+	Reason    string                     `json:"reason"`
+	Problem   string                     `json:"problem"`
+	Recorded  *workflowapi.WorkflowEvent `json:"recorded,omitempty"`
+	Requested *workflowapi.WorkflowEvent `json:"requested,omitempty"`
 }
 
 // head is the part of a run that changes. Its JSON is the stored body.
 type head struct {
-	Format       int               `json:"format"`
-	CID          string            `json:"cid,omitempty"`
-	Origin       origin            `json:"origin,omitzero"`
-	Agent        string            `json:"agent,omitempty"` // see [service.Agent.Caller]
-	Rule         api.ContentRule   `json:"rule,omitzero"`
-	Keys         []api.BusinessKey `json:"keys,omitempty"`
-	InputDigest  string            `json:"input_digest,omitempty"`
-	Restarts     int               `json:"restarts,omitempty"`      // including reruns
-	OldDecisions bool              `json:"old_decisions,omitempty"` // a restart removed an operator's decision
-	OldSignals   []string          `json:"old_signals,omitempty"`   // digests of the IDs that a restart removed
-	Adopted      map[string]string `json:"adopted,omitempty"`       // default IDs by their former IDs; see [run.adopt]
+	Format       int                     `json:"format"`
+	CID          string                  `json:"cid,omitempty"`
+	Origin       origin                  `json:"origin,omitzero"`
+	Agent        string                  `json:"agent,omitempty"` // see [service.Agent.Caller]
+	Rule         workflowapi.ContentRule `json:"rule,omitzero"`
+	Keys         []api.BusinessKey       `json:"keys,omitempty"`
+	InputDigest  string                  `json:"input_digest,omitempty"`
+	Restarts     int                     `json:"restarts,omitempty"`      // including reruns
+	OldDecisions bool                    `json:"old_decisions,omitempty"` // a restart removed an operator's decision
+	OldSignals   []string                `json:"old_signals,omitempty"`   // digests of the IDs that a restart removed
+	Adopted      map[string]string       `json:"adopted,omitempty"`       // default IDs by their former IDs; see [run.adopt]
 
 	Events   int      `json:"events"`
 	Requests int      `json:"requests,omitempty"` // the highest Index
@@ -106,11 +107,11 @@ type head struct {
 	Group int     `json:"group,omitempty"` // the first Index of the latest request
 	Timer string  `json:"timer,omitempty"` // identifies the wake-up that is not obsolete
 
-	Ending  odb.WorkflowState  `json:"ending,omitempty"` // the state that follows the undo
-	Error   *api.WorkflowError `json:"error,omitempty"`
-	Parked  *parking           `json:"parked,omitempty"`
-	Confirm bool               `json:"confirm,omitempty"` // each next step may have happened since a backup
-	Damaged bool               `json:"damaged,omitempty"`
+	Ending  odb.WorkflowState          `json:"ending,omitempty"` // the state that follows the undo
+	Error   *workflowapi.WorkflowError `json:"error,omitempty"`
+	Parked  *parking                   `json:"parked,omitempty"`
+	Confirm bool                       `json:"confirm,omitempty"` // each next step may have happened since a backup
+	Damaged bool                       `json:"damaged,omitempty"`
 
 	repairs
 	patterns
@@ -156,7 +157,7 @@ func (r *run) add(e event) {
 }
 
 // note appends an event that the function does not see as a request.
-func (r *run) note(e api.WorkflowEvent) { r.add(event{WorkflowEvent: e}) }
+func (r *run) note(e workflowapi.WorkflowEvent) { r.add(event{WorkflowEvent: e}) }
 
 // arm replaces the run's timer.
 func (r *run) arm(d time.Duration) {

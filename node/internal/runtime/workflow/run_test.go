@@ -4,13 +4,13 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
 func newTestRun() *run {
 	r := &run{odbTime: time.Now(), readAt: time.Now()}
-	r.note(api.WorkflowEvent{Kind: kindStart})
+	r.note(workflowapi.WorkflowEvent{Kind: kindStart})
 	return r
 }
 
@@ -25,10 +25,10 @@ func TestSignalAgainstTimeout(t *testing.T) {
 		"while paused":        {2 * time.Hour, odb.WorkflowPaused, true},
 	} {
 		r := newTestRun()
-		wait := func() { r.acceptWait(api.WorkflowEvent{Kind: kindWait, Name: "ok"}, []string{"ok"}, new("1h")) }
+		wait := func() { r.acceptWait(workflowapi.WorkflowEvent{Kind: kindWait, Name: "ok"}, []string{"ok"}, new("1h")) }
 		wait()
 		r.State, r.odbTime = c.state, r.odbTime.Add(c.after)
-		r.signal(api.WorkflowEvent{Kind: kindSignal, Name: "ok", Key: "1"})
+		r.signal(workflowapi.WorkflowEvent{Kind: kindSignal, Name: "ok", Key: "1"})
 		wait()
 		r.resolveWait(true)
 		if waits, _ := r.requests(); (waits[0].Signal != "") != c.wins || (waits[1].Signal != "") == c.wins {
@@ -39,7 +39,7 @@ func TestSignalAgainstTimeout(t *testing.T) {
 
 func TestRestoredRunAsksUntilAnOperatorEndsThat(t *testing.T) {
 	r := newTestRun()
-	r.acceptWait(api.WorkflowEvent{Kind: kindWait, Name: "ok"}, []string{"ok"}, new("1h"))
+	r.acceptWait(workflowapi.WorkflowEvent{Kind: kindWait, Name: "ok"}, []string{"ok"}, new("1h"))
 	r.State, r.odbTime = odb.WorkflowPaused, r.odbTime.Add(2*time.Hour)
 	if r.resume("operator", true); *r.armed != time.Hour {
 		t.Errorf("the wait times out in %s, want a full hour", *r.armed)
@@ -65,7 +65,7 @@ func TestRestoredRunAsksUntilAnOperatorEndsThat(t *testing.T) {
 }
 
 func TestRepeatedDecisionAfterARestart(t *testing.T) {
-	r, settle := newTestRun(), action{WorkflowAction: api.WorkflowAction{Result: []byte("1")}, name: api.RunSettle, account: "operator"}
+	r, settle := newTestRun(), action{WorkflowAction: workflowapi.WorkflowAction{Result: []byte("1")}, name: workflowapi.RunSettle, account: "operator"}
 	for _, want := range []bool{false, true} {
 		r.accept(request{Steps: []stepRequest{{Name: "a", Service: "a"}}})
 		if r.interrupt(r.Steps, ""); r.mayBeRepeated(settle) != want {

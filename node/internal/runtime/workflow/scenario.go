@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/timetable"
 )
@@ -32,8 +32,8 @@ type Scenario struct {
 const kindUntil = "until"
 
 // timeline returns the scenario's signals, cancellation and end, by time.
-func (s Scenario) timeline() (all []api.WorkflowEvent, err error) {
-	add := func(after string, e api.WorkflowEvent) {
+func (s Scenario) timeline() (all []workflowapi.WorkflowEvent, err error) {
+	add := func(after string, e workflowapi.WorkflowEvent) {
 		if after == "" {
 			return
 		}
@@ -45,14 +45,14 @@ func (s Scenario) timeline() (all []api.WorkflowEvent, err error) {
 		all = append(all, e)
 	}
 	for i, signal := range s.Signals {
-		e := api.WorkflowEvent{Kind: kindSignal, Name: signal.Name, Input: signal.Data, Key: cmp.Or(signal.ID, digest(strconv.Itoa(i))), By: signal.By}
+		e := workflowapi.WorkflowEvent{Kind: kindSignal, Name: signal.Name, Input: signal.Data, Key: cmp.Or(signal.ID, digest(strconv.Itoa(i))), By: signal.By}
 		e.Run = signal.Child
 		err = cmp.Or(err, checkSignal(e))
 		add(cmp.Or(signal.After, "0s"), e)
 	}
-	add(s.CancelAfter, api.WorkflowEvent{Kind: api.RunCancel})
-	add(s.Until, api.WorkflowEvent{Kind: kindUntil})
-	slices.SortStableFunc(all, func(a, b api.WorkflowEvent) int { return a.At.Compare(b.At) })
+	add(s.CancelAfter, workflowapi.WorkflowEvent{Kind: workflowapi.RunCancel})
+	add(s.Until, workflowapi.WorkflowEvent{Kind: kindUntil})
+	slices.SortStableFunc(all, func(a, b workflowapi.WorkflowEvent) int { return a.At.Compare(b.At) })
 	return all, err
 }
 
@@ -67,14 +67,14 @@ type Task struct {
 
 // Report describes a simulated run that has finished or cannot continue.
 type Report struct {
-	ID        string             `json:"id"`
-	State     odb.WorkflowState  `json:"state"`
-	Reason    string             `json:"reason,omitempty"`
-	Result    json.RawMessage    `json:"result"`
-	Error     *api.WorkflowError `json:"error,omitempty"`
-	Awaits    []string           `json:"awaits"`
-	Steps     []ReportedStep     `json:"steps"`
-	ElapsedMS int64              `json:"elapsedMs"`
+	ID        string                     `json:"id"`
+	State     odb.WorkflowState          `json:"state"`
+	Reason    string                     `json:"reason,omitempty"`
+	Result    json.RawMessage            `json:"result"`
+	Error     *workflowapi.WorkflowError `json:"error,omitempty"`
+	Awaits    []string                   `json:"awaits"`
+	Steps     []ReportedStep             `json:"steps"`
+	ElapsedMS int64                      `json:"elapsedMs"`
 
 	Workflow        string           `json:"workflow"`
 	Name            string           `json:"name"` // of a child in its parent
@@ -98,20 +98,20 @@ type ChildWorkflow struct {
 
 // ReportedStep is a step or an undo, with the outcome and time of its last attempt.
 type ReportedStep struct {
-	Name     string             `json:"name"`
-	Service  string             `json:"service"`
-	Undo     bool               `json:"undo"`
-	Input    json.RawMessage    `json:"input"`
-	Result   json.RawMessage    `json:"result"`
-	Error    *api.WorkflowError `json:"error,omitempty"`
-	Attempts int                `json:"attempts"`
-	At       time.Time          `json:"at"`
+	Name     string                     `json:"name"`
+	Service  string                     `json:"service"`
+	Undo     bool                       `json:"undo"`
+	Input    json.RawMessage            `json:"input"`
+	Result   json.RawMessage            `json:"result"`
+	Error    *workflowapi.WorkflowError `json:"error,omitempty"`
+	Attempts int                        `json:"attempts"`
+	At       time.Time                  `json:"at"`
 }
 
 // CallOutcome is the result or error of a simulated call.
 type CallOutcome struct {
 	Result json.RawMessage
-	Error  *api.WorkflowError
+	Error  *workflowapi.WorkflowError
 	Status int  // that the service set with ctx.respond, or 0
 	Effect bool // the service may have changed another system
 }

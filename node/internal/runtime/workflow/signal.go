@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -13,11 +13,11 @@ const maxOldSignals = 200
 
 var errFinished = errors.New("the run has finished or is being undone")
 
-func checkSignal(e api.WorkflowEvent) error {
+func checkSignal(e workflowapi.WorkflowEvent) error {
 	return errors.Join(checkSignalName(e.Name), checkName("the ID of a signal", e.Key), checkValue("the signal's data", e.Input))
 }
 
-func (r *run) hasSignal(e api.WorkflowEvent) bool {
+func (r *run) hasSignal(e workflowapi.WorkflowEvent) bool {
 	same := func(old *event) bool { return old.Kind == kindSignal && old.Name == e.Name && old.Key == e.Key }
 	return slices.ContainsFunc(r.events, same) || slices.Contains(r.OldSignals, digest(e.Name, e.Key))
 }
@@ -26,7 +26,7 @@ func (r *run) hasSignal(e api.WorkflowEvent) bool {
 func (r *run) acceptsSignals() bool { return !r.State.Finished() && r.Ending == "" && r.Outcome == "" }
 
 // signal stores a signal, unless one with its name and ID is known.
-func (r *run) signal(e api.WorkflowEvent) (duplicate bool, err error) {
+func (r *run) signal(e workflowapi.WorkflowEvent) (duplicate bool, err error) {
 	if r.hasSignal(e) {
 		return true, nil
 	}
@@ -75,9 +75,9 @@ func (r *run) restart(input []byte) {
 	r.saved, r.Requests, r.Signals, r.Bytes = 0, 0, 0, 0
 	r.Past = 0
 	r.Restarts++
-	r.note(api.WorkflowEvent{Kind: kindRestart, Input: input})
+	r.note(workflowapi.WorkflowEvent{Kind: kindRestart, Input: input})
 	for i, e := range old {
-		r.OldDecisions = r.OldDecisions || e.settled() || e.Kind == api.RunRetry
+		r.OldDecisions = r.OldDecisions || e.settled() || e.Kind == workflowapi.RunRetry
 		if e.Kind == kindSignal && consumed[i] {
 			r.OldSignals = append(r.OldSignals, digest(e.Name, e.Key))
 		} else if e.Kind == kindSignal {

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -71,7 +71,7 @@ func (r *simulatedRun) fake(c CallOutcome) error {
 }
 
 // deliver applies a signal as a node does for a sender that has just read the run.
-func (r *simulatedRun) deliver(e api.WorkflowEvent) (err error) {
+func (r *simulatedRun) deliver(e workflowapi.WorkflowEvent) (err error) {
 	if !r.hasSignal(e) && r.acceptsSignals() {
 		e, err = r.screen(e, r.declared, true)
 	}
@@ -132,7 +132,7 @@ func (r *simulatedRun) report(stopped time.Time) *Report {
 	case len(blocked) > 0:
 		out.Error = blocked[0].Error
 	case r.Parked != nil:
-		out.Error = &api.WorkflowError{Code: r.Reason, Message: r.Parked.Problem}
+		out.Error = &workflowapi.WorkflowError{Code: r.Reason, Message: r.Parked.Problem}
 	}
 	return out
 }

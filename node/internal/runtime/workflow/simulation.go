@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -25,8 +25,8 @@ type Simulation struct {
 	byPath   map[string]*simulatedRun // the latest run with each path
 	run      *simulatedRun            // that of the current task
 	now      time.Time
-	timeline []api.WorkflowEvent // what has not happened yet
-	early    []api.WorkflowEvent // signals for children that have not started
+	timeline []workflowapi.WorkflowEvent // what has not happened yet
+	early    []workflowapi.WorkflowEvent // signals for children that have not started
 	replays  int
 	call     *service.Call // records the operations of the current step
 	outage   bool          // its last operation on a connection found that unavailable
@@ -36,7 +36,7 @@ type Simulation struct {
 func Simulate(s Scenario) (*Simulation, error) {
 	r := newSimulatedRun(&run{odbTime: s.Start})
 	r.Key, r.ID, r.Workflow = digest(s.Workflow, s.ID), s.ID, s.Workflow
-	r.note(api.WorkflowEvent{Kind: kindStart, Input: s.Input})
+	r.note(workflowapi.WorkflowEvent{Kind: kindStart, Input: s.Input})
 	timeline, err := s.timeline()
 	simulation := &Simulation{
 		root:     r,
@@ -94,7 +94,7 @@ func (s *Simulation) advanceRuns() (task *Task, progressed bool, err error) {
 func (s *Simulation) advance(r *simulatedRun) (*Task, error) {
 	if child := r.launchChild(); child != nil {
 		s.open, s.byPath[child.path], s.run = append(s.open, child), child, child
-		message := r.message(&step{event: event{WorkflowEvent: api.WorkflowEvent{Name: child.name, Key: child.ID, Attempts: 1, Began: s.now}}})
+		message := r.message(&step{event: event{WorkflowEvent: workflowapi.WorkflowEvent{Name: child.name, Key: child.ID, Attempts: 1, Began: s.now}}})
 		return &Task{Child: map[string]any{"service": child.Workflow, "input": child.input(), "message": message}}, nil
 	}
 	if r.resolveWait(r.expired("")); r.Ending != "" {
@@ -158,7 +158,7 @@ func (s *Simulation) advanceTime() bool {
 	}
 	next := s.timeline[0]
 	s.now, s.root.odbTime = next.At, next.At
-	if next.Kind == api.RunCancel {
+	if next.Kind == workflowapi.RunCancel {
 		s.timeline = s.timeline[1:]
 		if s.root.Ending == "" {
 			s.root.cancel(action{account: "test"})
@@ -182,7 +182,7 @@ func (s *Simulation) Replayed(text json.RawMessage) error {
 		return err
 	}
 	if answered, _ := s.run.requests(); q.Used < len(answered) {
-		describe := func(e api.WorkflowEvent) string {
+		describe := func(e workflowapi.WorkflowEvent) string {
 			return strings.TrimSpace(fmt.Sprintf("%s %s %s %.500s", e.Kind, e.Name, e.Service, string(e.Input)))
 		}
 		return fmt.Errorf("the function is not deterministic: the history has %s, but the replay requested %s", describe(answered[max(q.Used, 0)].WorkflowEvent), describe(q.describe()[0]))

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -38,7 +38,7 @@ type outcome struct {
 	cid        string
 	class      outcomeClass
 	result     json.RawMessage
-	err        *api.WorkflowError
+	err        *workflowapi.WorkflowError
 	keys       []trace.Key
 	onceKeys   []string
 	retryAfter time.Duration
@@ -109,7 +109,7 @@ func (r *run) succeed(s *step, result json.RawMessage) {
 	case err == nil:
 		s.Result = result
 	case s.Kind == kindStep: // nothing needs the result of an undo
-		s.Status, s.Error = stepTooLarge, &api.WorkflowError{Code: api.ParkedTooLarge, Message: err.Error()}
+		s.Status, s.Error = stepTooLarge, &workflowapi.WorkflowError{Code: workflowapi.ParkedTooLarge, Message: err.Error()}
 		return
 	}
 	s.Error = nil
@@ -128,7 +128,7 @@ func (r *run) complete(s *step) {
 // interrupt records that the outcomes of running steps will not arrive.
 func (r *run) interrupt(steps []*step, why string) {
 	for _, s := range steps {
-		r.applyOutcome(s, outcome{class: unknown, err: &api.WorkflowError{Code: "workflow.interrupted", Message: fmt.Sprintf("it started on node %s, %s", s.Node, why)}})
+		r.applyOutcome(s, outcome{class: unknown, err: &workflowapi.WorkflowError{Code: "workflow.interrupted", Message: fmt.Sprintf("it started on node %s, %s", s.Node, why)}})
 	}
 }
 
@@ -149,7 +149,7 @@ func (r *run) requireConfirmation() {
 		return
 	}
 	for _, s := range r.with(stepReady, stepRetrying, stepFailed) {
-		r.applyOutcome(s, outcome{class: unrepeatable, err: &api.WorkflowError{Code: "workflow.restored", Message: restoredAdvice}})
+		r.applyOutcome(s, outcome{class: unrepeatable, err: &workflowapi.WorkflowError{Code: "workflow.restored", Message: restoredAdvice}})
 	}
 }
 
@@ -179,11 +179,11 @@ func (r *run) scheduleRetries(expired bool) {
 func (s *step) reason() string {
 	switch {
 	case s.Status == stepUnknown:
-		return api.ParkedUnknown
+		return workflowapi.ParkedUnknown
 	case s.Status == stepTooLarge:
-		return api.ParkedTooLarge
+		return workflowapi.ParkedTooLarge
 	case s.Kind == kindUndo:
-		return api.ParkedUndoFailed
+		return workflowapi.ParkedUndoFailed
 	}
-	return api.ParkedStepFailed
+	return workflowapi.ParkedStepFailed
 }

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -70,7 +70,7 @@ func (r *run) markDamaged() {
 	if !r.Damaged {
 		r.Damaged, r.Steps, r.Wait, r.Timer = true, nil, nil, ""
 		r.OpenChildren, r.Sync = 0, ""
-		r.park(api.ParkedCodeFailed, "part of the run's stored history is damaged")
+		r.park(workflowapi.ParkedCodeFailed, "part of the run's stored history is damaged")
 	}
 }
 

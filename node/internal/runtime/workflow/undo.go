@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -21,7 +21,7 @@ func undoInput(e *event) []byte {
 }
 
 // end starts to undo the run, which then has the given state. e records the cause.
-func (r *run) end(state odb.WorkflowState, e api.WorkflowEvent) {
+func (r *run) end(state odb.WorkflowState, e workflowapi.WorkflowEvent) {
 	r.note(e)
 	r.Ending, r.Error, r.Wait, r.Parked = state, e.Error, nil, nil
 	r.disarm()
@@ -41,7 +41,7 @@ func (r *run) unwind() {
 	}
 	for _, s := range r.with(stepReady, stepRetrying, stepFailed) {
 		if s.Kind == kindStep && !s.Doubt {
-			s.Error = &api.WorkflowError{Code: "workflow.skipped", Message: "the run was canceled before the step had an effect"}
+			s.Error = &workflowapi.WorkflowError{Code: "workflow.skipped", Message: "the run was canceled before the step had an effect"}
 			r.complete(s)
 		}
 	}
@@ -52,7 +52,7 @@ func (r *run) unwind() {
 	if left := r.undoable(); len(left) > 0 {
 		i := left[len(left)-1]
 		e := r.events[i]
-		r.schedule(event{Ref: i, policy: e.policy, WorkflowEvent: api.WorkflowEvent{
+		r.schedule(event{Ref: i, policy: e.policy, WorkflowEvent: workflowapi.WorkflowEvent{
 			Kind: kindUndo, Name: e.Name, Service: e.Undo, Input: undoInput(e), Key: e.Key + "-undo",
 		}})
 		return

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb/timetable"
 )
 
@@ -33,7 +33,7 @@ func delayUntil(text string, now time.Time) (time.Duration, error) {
 	return max(at.Sub(now), 0), nil
 }
 
-func (r *run) acceptSleepUntil(e api.WorkflowEvent, text string) error {
+func (r *run) acceptSleepUntil(e workflowapi.WorkflowEvent, text string) error {
 	now := r.now()
 	d, err := delayUntil(text, now)
 	if err != nil {
@@ -46,7 +46,7 @@ func (r *run) acceptSleepUntil(e api.WorkflowEvent, text string) error {
 	return nil
 }
 
-func (r *run) acceptWait(e api.WorkflowEvent, names []string, timeout *string) (err error) {
+func (r *run) acceptWait(e workflowapi.WorkflowEvent, names []string, timeout *string) (err error) {
 	if e.Kind == kindWait && (len(names) == 0 || len(names) > maxParallel) {
 		return fmt.Errorf("w.wait requires 1 to %d signal names", maxParallel)
 	}

@@ -11,10 +11,10 @@ import (
 	"fmt"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // KeyLength is the length of [Letter.Key].
@@ -78,8 +78,8 @@ func (l Letter) Repeatable() bool { return l.Transport == "tcp" && l.Record == n
 // Resend records the result of one request to resend a dead letter. Key is the request's idempotency key,
 // or else the correlation ID of the resend.
 type Resend struct {
-	Key    string     `json:"key"`
-	Result api.Resent `json:"result"`
+	Key    string            `json:"key"`
+	Result messageapi.Resent `json:"result"`
 }
 
 // messageHeader is a message's metadata. It is stored as one line of JSON before the message body.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -18,7 +18,7 @@ func (l Letter) HasOpenResend() bool {
 }
 
 // isOpen recognizes the result that is stored before the call: no other has both this outcome and a correlation ID.
-func isOpen(result api.Resent) bool { return result.Outcome == "skipped" && result.CID != "" }
+func isOpen(result messageapi.Resent) bool { return result.Outcome == "skipped" && result.CID != "" }
 
 // RemoveResent removes a dead letter whose resend has succeeded. It retries while claimed, the context of
 // [Claim.KeepAlive], lasts. After an error, [Store.Run] removes a whole message later, and [Store.UnsavedSuccess] or

@@ -1,11 +1,11 @@
 package kv
 
-import "signalbox.internal/node/api"
+import "signalbox.internal/node/wire/statusapi"
 
 // Status returns [Store.State] in the form of the admin API.
-func (s *Store) Status() *api.Part {
+func (s *Store) Status() *statusapi.Part {
 	state := s.State()
-	part := &api.Part{Kind: state.Kind, Where: state.Location, State: "up", Since: state.Since}
+	part := &statusapi.Part{Kind: state.Kind, Where: state.Location, State: "up", Since: state.Since}
 	if state.Err != nil {
 		part.State, part.Error = "down", state.Err.Error()
 	}

@@ -10,9 +10,9 @@ import (
 	"strings"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/storage/raftgroup"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/hostfs"
 	"signalbox.internal/odb/replica"
@@ -25,29 +25,29 @@ type copyRequest struct {
 	source   sqldb.Source // the open source database; if nil, [Place.copy] opens the source DSN
 	to       string       // the target DSN; [Place.copy] replaces it with the one that nodes use
 	by       string       // who requested the copy
-	progress func(api.CopyStep)
+	progress func(placementapi.CopyStep)
 }
 
 // copy moves the ODB by copying it to the database c.to. It then replaces c.to with the DSN that nodes use to
 // open that database.
-func (p *Place) copy(ctx context.Context, c *copyRequest) (api.CopiedODB, error) {
+func (p *Place) copy(ctx context.Context, c *copyRequest) (placementapi.CopiedODB, error) {
 	const op = "copy ODB"
 	c.to = p.absolute(c.to)
 	target, err := odb.ParseDSN(c.to)
 	switch {
 	case err != nil:
-		return api.CopiedODB{}, odb.Errorf(odb.Invalid, op, "", "the DSN of the new database %w", err)
+		return placementapi.CopiedODB{}, odb.Errorf(odb.Invalid, op, "", "the DSN of the new database %w", err)
 	case isGroup(c.from) && isGroup(c.to):
-		return api.CopiedODB{}, odb.Errorf(odb.Invalid, op, odb.Replicated, "the ODB is already replicated")
+		return placementapi.CopiedODB{}, odb.Errorf(odb.Invalid, op, odb.Replicated, "the ODB is already replicated")
 	case address(c.from) == address(c.to):
-		return api.CopiedODB{}, odb.Errorf(odb.Invalid, op, target.Where(), "the ODB is already at this location")
+		return placementapi.CopiedODB{}, odb.Errorf(odb.Invalid, op, target.Where(), "the ODB is already at this location")
 	case target.Group != "":
-		return api.CopiedODB{}, odb.Errorf(odb.Invalid, op, target.String(), "the group name is assigned automatically; specify only %s", odb.Replicated)
+		return placementapi.CopiedODB{}, odb.Errorf(odb.Invalid, op, target.String(), "the group name is assigned automatically; specify only %s", odb.Replicated)
 	}
 	if c.source == nil {
 		source, err := sqldb.Open(ctx, sqldb.Config{DSN: c.from, Clock: p.Clock, Log: p.Log})
 		if err != nil {
-			return api.CopiedODB{}, err
+			return placementapi.CopiedODB{}, err
 		}
 		defer func() { _ = source.Close() }() //nolint:contextcheck // everything is committed
 		c.source = source
@@ -55,7 +55,7 @@ func (p *Place) copy(ctx context.Context, c *copyRequest) (api.CopiedODB, error)
 	cfg := sqldb.CopyConfig{
 		From: c.source, Target: target, DSN: c.to, Seal: p.seal, By: c.by,
 		Progress: func(phase sqldb.CopyPhase, at sqldb.Progress) {
-			c.progress(api.CopyStep{Phase: string(phase), Table: at.Table, Rows: at.Rows})
+			c.progress(placementapi.CopyStep{Phase: string(phase), Table: at.Table, Rows: at.Rows})
 		},
 	}
 	if target.Kind == odb.Replicated {
@@ -66,7 +66,7 @@ func (p *Place) copy(ctx context.Context, c *copyRequest) (api.CopiedODB, error)
 		if odb.KindOf(err) == odb.Unavailable { // would be mistaken for an outage of the current ODB
 			err = odb.Errorf(odb.Invalid, op, target.Where(), "the new database cannot be opened: %w", errors.Unwrap(err))
 		}
-		return api.CopiedODB{}, err
+		return placementapi.CopiedODB{}, err
 	}
 	defer func() { _ = cfg.To.Close() }() //nolint:contextcheck // everything is committed
 	return runCopy(ctx, c, cfg)
@@ -74,7 +74,7 @@ func (p *Place) copy(ctx context.Context, c *copyRequest) (api.CopiedODB, error)
 
 // copyToGroup copies the ODB into a new Raft group on this node. The other nodes get their
 // replicas when they follow the move.
-func (p *Place) copyToGroup(ctx context.Context, c *copyRequest, cfg sqldb.CopyConfig) (done api.CopiedODB, err error) {
+func (p *Place) copyToGroup(ctx context.Context, c *copyRequest, cfg sqldb.CopyConfig) (done placementapi.CopiedODB, err error) {
 	identity, err := cluster.OpenIdentity(filepath.Join(p.Dir, datadir.Keys))
 	if err != nil {
 		return done, err
@@ -112,14 +112,14 @@ func (p *Place) removeUnusedGroups(ctx context.Context, currentGroup string) {
 }
 
 // runCopy runs [sqldb.Copy] and converts its result to the API type.
-func runCopy(ctx context.Context, c *copyRequest, cfg sqldb.CopyConfig) (api.CopiedODB, error) {
+func runCopy(ctx context.Context, c *copyRequest, cfg sqldb.CopyConfig) (placementapi.CopiedODB, error) {
 	res, err := sqldb.Copy(ctx, cfg)
 	if err != nil {
-		return api.CopiedODB{}, err
+		return placementapi.CopiedODB{}, err
 	}
-	done := api.CopiedODB{ID: res.ID, From: address(c.from), To: cfg.Target.String(), Revision: res.Sum.Revision, Rows: res.Sum.Rows, FrozenMS: res.Frozen.Milliseconds()}
+	done := placementapi.CopiedODB{ID: res.ID, From: address(c.from), To: cfg.Target.String(), Revision: res.Sum.Revision, Rows: res.Sum.Rows, FrozenMS: res.Frozen.Milliseconds()}
 	for _, s := range res.Sum.Tables {
-		done.Tables = append(done.Tables, api.TableSum(s))
+		done.Tables = append(done.Tables, placementapi.TableSum(s))
 	}
 	return done, nil
 }

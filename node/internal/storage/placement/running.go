@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/storage/link"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/sqldb"
@@ -82,12 +82,12 @@ func (r Running) CheckODB(ctx context.Context) (report odb.CheckReport, err erro
 
 // CopyODB implements databaseadmin.ODB. It moves the ODB to targetDSN on behalf of the user actor, and
 // waits up to [link.MoveTimeout] for this node to switch to that database.
-func (r Running) CopyODB(ctx context.Context, targetDSN, actor string, progress func(api.CopyStep)) (api.CopiedODB, error) {
+func (r Running) CopyODB(ctx context.Context, targetDSN, actor string, progress func(placementapi.CopyStep)) (placementapi.CopiedODB, error) {
 	if err := r.rejectUnreachableSQLite(ctx, targetDSN); err != nil {
-		return api.CopiedODB{}, err
+		return placementapi.CopiedODB{}, err
 	}
 	c := copyRequest{from: r.Link.Where(), to: targetDSN, by: actor, progress: progress}
-	var done api.CopiedODB
+	var done placementapi.CopiedODB
 	var err error
 	if isGroup(c.from) {
 		uerr := r.Link.Use("copy ODB", func(s odb.Store) {

@@ -7,13 +7,13 @@ import (
 	"log/slog"
 	"path/filepath"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/raftgroup"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 	"signalbox.internal/odb/sqldb"
@@ -106,16 +106,16 @@ func (s *Stopped) movedTo(ctx context.Context, dsn string) *odb.Moved {
 }
 
 // Copy moves the ODB to the database at targetDSN, which the node uses from its next start.
-func (s *Stopped) Copy(ctx context.Context, targetDSN string, progress func(api.CopyStep)) (api.CopiedODB, error) {
+func (s *Stopped) Copy(ctx context.Context, targetDSN string, progress func(placementapi.CopyStep)) (placementapi.CopiedODB, error) {
 	from, err := s.DSN(ctx)
 	if err != nil {
-		return api.CopiedODB{}, err
+		return placementapi.CopiedODB{}, err
 	}
 	c := copyRequest{from: from, to: targetDSN, by: "a local user on the node's host", progress: progress}
 	if isGroup(from) {
 		group, err := s.place.openReplica(ctx, from)
 		if err != nil {
-			return api.CopiedODB{}, err
+			return placementapi.CopiedODB{}, err
 		}
 		defer func() { _ = group.Close() }() //nolint:contextcheck // everything is committed
 		c.source = group

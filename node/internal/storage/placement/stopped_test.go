@@ -8,10 +8,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/storage/placement"
+	"signalbox.internal/node/wire/placementapi"
 )
 
 // After a stopped node's ODB is copied, the next start finds it even if the old database is gone.
@@ -39,7 +39,7 @@ func TestStoppedMoves(t *testing.T) {
 	if _, err := placement.OpenStopped(cfg, log); !errors.Is(err, placement.ErrRunning) {
 		t.Errorf("the folder is in use, yet: %v", err)
 	}
-	done, err := s.Copy(t.Context(), "sqlite:new.sqlite", func(api.CopyStep) {})
+	done, err := s.Copy(t.Context(), "sqlite:new.sqlite", func(placementapi.CopyStep) {})
 	if err != nil || !done.Followed {
 		t.Fatalf("copy: %+v, %v", done, err)
 	}

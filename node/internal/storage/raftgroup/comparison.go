@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 	"signalbox.internal/odb/replica/comparison"
@@ -17,7 +17,7 @@ import (
 
 // Comparison returns what this node's replica knows about differences between the replicas, or nil if they
 // have never been compared. It performs no I/O.
-func (g *Group) Comparison() *api.ODBComparison {
+func (g *Group) Comparison() *placementapi.ODBComparison {
 	o := g.currentReplica()
 	if o == nil {
 		return nil
@@ -34,18 +34,18 @@ func (g *Group) CheckNotOutvoted() error {
 }
 
 // describe converts a verdict to the API type.
-func (g *Group) describe(o *openReplica, v comparison.Verdict) *api.ODBComparison {
+func (g *Group) describe(o *openReplica, v comparison.Verdict) *placementapi.ODBComparison {
 	if v.At.IsZero() {
 		return nil
 	}
-	shown := &api.ODBComparison{At: v.At.UTC(), Differences: []api.ODBDifference{}}
+	shown := &placementapi.ODBComparison{At: v.At.UTC(), Differences: []placementapi.ODBDifference{}}
 	for _, d := range v.Differences {
-		shown.Differences = append(shown.Differences, api.ODBDifference{Node: g.memberName(o, d.Member), Tables: d.Tables, Outvoted: d.Outvoted})
+		shown.Differences = append(shown.Differences, placementapi.ODBDifference{Node: g.memberName(o, d.Member), Tables: d.Tables, Outvoted: d.Outvoted})
 	}
 	for _, id := range v.Missing {
 		shown.Missing = append(shown.Missing, g.memberName(o, id))
 	}
-	slices.SortFunc(shown.Differences, func(a, b api.ODBDifference) int { return cmp.Compare(a.Node, b.Node) })
+	slices.SortFunc(shown.Differences, func(a, b placementapi.ODBDifference) int { return cmp.Compare(a.Node, b.Node) })
 	slices.Sort(shown.Missing)
 	return shown
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 )
@@ -15,21 +15,21 @@ const opRepair = "repair replica"
 
 // RepairReplica implements databaseadmin.Replicas. It compares the replicas first, so that it never acts on an
 // outdated result, and again afterwards, which ends the member's restrictions.
-func (g *Group) RepairReplica(ctx context.Context, name string) (api.RepairedODB, error) {
+func (g *Group) RepairReplica(ctx context.Context, name string) (placementapi.RepairedODB, error) {
 	o := g.currentReplica()
 	if o == nil {
-		return api.RepairedODB{}, odb.Errorf(odb.NotFound, opRepair, name, "this cluster does not use a replicated ODB, or this node cannot open its replica")
+		return placementapi.RepairedODB{}, odb.Errorf(odb.NotFound, opRepair, name, "this cluster does not use a replicated ODB, or this node cannot open its replica")
 	}
 	members, err := o.Members()
 	if err != nil {
-		return api.RepairedODB{}, err
+		return placementapi.RepairedODB{}, err
 	}
 	i := slices.IndexFunc(members, func(m replica.Member) bool { return m.ID == name || g.memberName(o, m.ID) == name })
 	if i < 0 {
-		return api.RepairedODB{}, odb.Errorf(odb.NotFound, opRepair, name, `no node or witness has this name; "signalbox odb group" lists them`)
+		return placementapi.RepairedODB{}, odb.Errorf(odb.NotFound, opRepair, name, `no node or witness has this name; "signalbox odb group" lists them`)
 	}
 	id := members[i].ID
-	done := api.RepairedODB{Node: g.memberName(o, id)}
+	done := placementapi.RepairedODB{Node: g.memberName(o, id)}
 	done.Tables, err = g.outvotedTables(ctx, o, id, done.Node)
 	if err != nil {
 		return done, err

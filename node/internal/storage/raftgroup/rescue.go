@@ -11,8 +11,8 @@ import (
 	"strings"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica"
 	"signalbox.internal/odb/replica/comparison"
@@ -37,10 +37,10 @@ func (e *NewerReplicaError) Error() string {
 // is permanently lost, by making the replica the only member of the group ([replica.Store.Alone]). A dry
 // run only reports the outcome. It returns a Conflict if a majority of the voters responds, or if a
 // reachable node has newer changes.
-func (g *Group) ForceRecovery(ctx context.Context, dryRun bool) (api.RescuedODB, error) {
+func (g *Group) ForceRecovery(ctx context.Context, dryRun bool) (placementapi.RescuedODB, error) {
 	o := g.currentReplica()
 	if o == nil {
-		return api.RescuedODB{}, odb.Errorf(odb.NotFound, opForceRecovery, "", "this cluster does not use a replicated ODB, or this node cannot open its replica; see the node's status for the cause")
+		return placementapi.RescuedODB{}, odb.Errorf(odb.NotFound, opForceRecovery, "", "this cluster does not use a replicated ODB, or this node cannot open its replica; see the node's status for the cause")
 	}
 	if !dryRun {
 		g.rescuing.Lock()
@@ -72,7 +72,7 @@ type StoppedRescue struct {
 
 // ForceRecoveryStopped is [Group.ForceRecovery] for a stopped node. It cannot check whether the
 // other nodes are reachable.
-func ForceRecoveryStopped(ctx context.Context, cfg StoppedRescue) (result api.RescuedODB, err error) {
+func ForceRecoveryStopped(ctx context.Context, cfg StoppedRescue) (result placementapi.RescuedODB, err error) {
 	parsed, err := odb.ParseDSN(cfg.DSN)
 	if err != nil {
 		return result, err
@@ -127,9 +127,9 @@ func checkQuorumLost(status replica.Standing, selfID string) error {
 
 // forceRecoveryFrom implements [Group.ForceRecovery] and [ForceRecoveryStopped] on the replica s, whose
 // member ID is selfID. nodeName maps a member ID to a display name.
-func forceRecoveryFrom(ctx context.Context, s *replica.Store, selfID string, nodeName func(id string) string, dryRun bool) (api.RescuedODB, error) {
+func forceRecoveryFrom(ctx context.Context, s *replica.Store, selfID string, nodeName func(id string) string, dryRun bool) (placementapi.RescuedODB, error) {
 	status := s.Standing(ctx)
-	result := api.RescuedODB{Node: nodeName(selfID), Lost: []string{}, Follow: []string{}}
+	result := placementapi.RescuedODB{Node: nodeName(selfID), Lost: []string{}, Follow: []string{}}
 	if err := checkQuorumLost(status, selfID); err != nil {
 		return result, odb.Errorf(odb.Conflict, opForceRecovery, result.Node, "%w", err)
 	}

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb/replica"
 )
 
@@ -22,16 +22,18 @@ type viewCache struct {
 	startedAt time.Time
 	fetchedAt time.Time
 	replica   *openReplica
-	group     api.ODBGroup
+	group     placementapi.ODBGroup
 }
 
 // View returns the status of the group's members, or nil if the ODB is not replicated. It returns
 // within a few seconds, even without a quorum, and the result may be a few seconds old.
-func (g *Group) View(ctx context.Context) *api.ODBGroup { return g.viewSince(ctx, time.Time{}) }
+func (g *Group) View(ctx context.Context) *placementapi.ODBGroup {
+	return g.viewSince(ctx, time.Time{})
+}
 
 // ConfirmedView is like [Group.View], but queries the members again before it reports that a majority
 // does not respond, because operators are then advised to force a recovery.
-func (g *Group) ConfirmedView(ctx context.Context) *api.ODBGroup {
+func (g *Group) ConfirmedView(ctx context.Context) *placementapi.ODBGroup {
 	group := g.View(ctx)
 	if group == nil || group.Majority || group.AwaitingLeader {
 		return group
@@ -40,7 +42,7 @@ func (g *Group) ConfirmedView(ctx context.Context) *api.ODBGroup {
 }
 
 // viewSince is View with a query that has not started before since.
-func (g *Group) viewSince(ctx context.Context, since time.Time) *api.ODBGroup {
+func (g *Group) viewSince(ctx context.Context, since time.Time) *placementapi.ODBGroup {
 	o := g.currentReplica()
 	if o == nil {
 		return g.openFailureView()
@@ -63,7 +65,7 @@ func (g *Group) viewSince(ctx context.Context, since time.Time) *api.ODBGroup {
 
 // openFailureView returns a group status that shows why this node cannot open its replica. It
 // returns nil if opening has not failed or the ODB is not replicated.
-func (g *Group) openFailureView() *api.ODBGroup {
+func (g *Group) openFailureView() *placementapi.ODBGroup {
 	g.mu.RLock()
 	err := g.openErr
 	g.mu.RUnlock()
@@ -76,14 +78,14 @@ func (g *Group) openFailureView() *api.ODBGroup {
 }
 
 // toAPI converts the status of the Raft group and its members to the API type.
-func (g *Group) toAPI(s replica.Standing) api.ODBGroup {
-	v := api.ODBGroup{Majority: s.Majority, Spare: s.Spare, Needed: []string{}, Since: s.Since, Term: int64(s.Term), Members: []api.ODBMember{}}
+func (g *Group) toAPI(s replica.Standing) placementapi.ODBGroup {
+	v := placementapi.ODBGroup{Majority: s.Majority, Spare: s.Spare, Needed: []string{}, Since: s.Since, Term: int64(s.Term), Members: []placementapi.ODBMember{}}
 	v.AwaitingLeader = !s.Majority && majorityResponds(s.Members)
 	if s.Leader != "" {
 		v.Leader = g.nodeName(s.Leader)
 	}
 	for _, m := range s.Members {
-		shown := api.ODBMember{
+		shown := placementapi.ODBMember{
 			Name: g.nodeName(m.ID), ID: m.ID, Votes: m.Voter, Leader: m.Leader, Answers: m.Answers, Heard: m.Heard, Behind: int64(m.Behind),
 			Stopped: string(m.Stopped), Error: m.Error, Local: m.ID == g.cfg.ID,
 		}
@@ -103,7 +105,7 @@ func (g *Group) toAPI(s replica.Standing) api.ODBGroup {
 		}
 	}
 	slices.Sort(v.Needed)
-	slices.SortFunc(v.Members, func(a, b api.ODBMember) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(v.Members, func(a, b placementapi.ODBMember) int { return cmp.Compare(a.Name, b.Name) })
 	return v
 }
 

@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/supportapi"
 	"signalbox.internal/odb"
 )
 
@@ -28,13 +28,13 @@ func (n *Nodes) Handle(mux *http.ServeMux) {
 
 // CollectReports collects a diagnostic report from every node. kind is [System], [Metrics] or [Goroutines]. The
 // entry of a node that does not respond has an error.
-func (n *Nodes) CollectReports(ctx context.Context, kind string) []api.NodeText {
+func (n *Nodes) CollectReports(ctx context.Context, kind string) []supportapi.NodeText {
 	ctx, cancel := context.WithTimeout(ctx, 5*peer.Patience)
 	defer cancel()
 	q := request{What: kind}
-	var out []api.NodeText
+	var out []supportapi.NodeText
 	for _, r := range peer.AskAll(ctx, n.Nodes, peerPath, q, func(ctx context.Context) ([]byte, error) { return n.Local.collect(ctx, q) }) {
-		one := api.NodeText{Node: r.Node.Name, Text: r.Answer}
+		one := supportapi.NodeText{Node: r.Node.Name, Text: r.Answer}
 		if r.Err != nil {
 			one.Error = r.Err.Error()
 		}

@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/internal/telemetry/diagnostics"
+	"signalbox.internal/node/wire/supportapi"
 	"signalbox.internal/odb"
 )
 
@@ -44,11 +44,11 @@ func TestSettings(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		byKey := map[string]api.NodeSetting{}
+		byKey := map[string]supportapi.NodeSetting{}
 		for _, s := range settings {
 			byKey[s.Key] = s
 		}
-		for _, want := range []api.NodeSetting{
+		for _, want := range []supportapi.NodeSetting{
 			{Key: "name", Value: node, Source: "flag", Location: "--node"},
 			{Key: "log_level", Value: "debug", Source: "environment", Location: "SIGNALBOX_LOG_LEVEL"},
 			{Key: "log_format", Value: "text", Source: "default"},

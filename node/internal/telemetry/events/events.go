@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -37,10 +38,10 @@ type Feed struct {
 	now    func() time.Time
 	epoch  string // of this run; a cursor of another run is no good
 	mu     sync.Mutex
-	ring   []api.Event   // the newest is the last
-	next   int64         // number of the next event
-	newest int64         // newest revision published
-	wake   chan struct{} // closed at the next event
+	ring   []statusapi.Event // the newest is the last
+	next   int64             // number of the next event
+	newest int64             // newest revision published
+	wake   chan struct{}     // closed at the next event
 	closed bool
 	poll   int // who waits
 }
@@ -56,7 +57,7 @@ func New(now func() time.Time) *Feed {
 
 // Publish adds an event. A revision that was published already is left out, so
 // that both the API and the reconciler may tell of it.
-func (e *Feed) Publish(ev api.Event) {
+func (e *Feed) Publish(ev statusapi.Event) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if ev.Type == Revision {
@@ -91,7 +92,7 @@ func (e *Feed) Close() {
 
 // After returns what happened after a cursor, and waits for something until ctx
 // ends. An empty cursor gives the present one at once.
-func (e *Feed) After(ctx context.Context, cursor string) api.Events {
+func (e *Feed) After(ctx context.Context, cursor string) statusapi.Events {
 	for {
 		got, wake := e.since(cursor)
 		if wake == nil {
@@ -115,10 +116,10 @@ func (e *Feed) isClosed() bool {
 }
 
 // since returns what there is; wake is nil when that is an answer already.
-func (e *Feed) since(cursor string) (got api.Events, wake chan struct{}) {
+func (e *Feed) since(cursor string) (got statusapi.Events, wake chan struct{}) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	got = api.Events{Events: []api.Event{}, Cursor: e.epoch + "-" + strconv.FormatInt(e.next, 10)}
+	got = statusapi.Events{Events: []statusapi.Event{}, Cursor: e.epoch + "-" + strconv.FormatInt(e.next, 10)}
 	if cursor == "" {
 		return got, nil
 	}
@@ -154,9 +155,9 @@ func (e *Feed) leave() {
 }
 
 // Poll waits for the events after a cursor, for a limited time. It rejects too many waiting callers.
-func (e *Feed) Poll(ctx context.Context, cursor string) (api.Events, error) {
+func (e *Feed) Poll(ctx context.Context, cursor string) (statusapi.Events, error) {
 	if !e.enter() {
-		return api.Events{}, &api.Problem{
+		return statusapi.Events{}, &api.Problem{
 			Status:     http.StatusServiceUnavailable,
 			Code:       api.CodeUnavailable,
 			Detail:     fmt.Sprintf("too many clients are waiting for events (limit %d)", maxPollers),

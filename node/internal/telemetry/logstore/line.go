@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/logapi"
 )
 
 // defaultComponent is the component of a log line that has no component attribute.
@@ -15,7 +15,7 @@ const defaultComponent = "node"
 // entry is a log line with its sequence number on its node.
 type entry struct {
 	Seq uint64 `json:"seq"`
-	api.LogLine
+	logapi.LogLine
 }
 
 // parseSeq returns a line's sequence number without parsing the rest.
@@ -31,7 +31,7 @@ func parseSeq(text []byte) (uint64, bool) {
 
 // parseLine parses a stored line. It reports false if the line is corrupt.
 func parseLine(text []byte) (entry, bool) {
-	out := entry{LogLine: api.LogLine{Component: defaultComponent}}
+	out := entry{LogLine: logapi.LogLine{Component: defaultComponent}}
 	d := json.NewDecoder(bytes.NewReader(text))
 	if t, err := d.Token(); err != nil || t != json.Delim('{') {
 		return out, false

@@ -3,7 +3,7 @@ package logstore
 import (
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/logapi"
 )
 
 // nodeResult is one node's result and the number of its lines that merge has consumed.
@@ -16,7 +16,7 @@ type nodeResult struct {
 // merge returns up to limit lines ordered by time, oldest first if forward is true and newest first
 // otherwise. It preserves each node's order and stops at the end of a truncated result, because that
 // node's next line is unknown. more reports whether further lines may match.
-func merge(results []*nodeResult, limit int, forward bool) (lines []api.LogLine, more bool) {
+func merge(results []*nodeResult, limit int, forward bool) (lines []logapi.LogLine, more bool) {
 	for len(lines) < limit {
 		best, at := (*nodeResult)(nil), time.Time{}
 		for _, t := range results {

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/logapi"
 	"signalbox.internal/odb"
 )
 
@@ -54,14 +55,14 @@ func (r *Reader) wait(ctx context.Context, afterSeq uint64) {
 }
 
 // Lines runs a query on all nodes, or on the one that q names.
-func (r *Reader) Lines(ctx context.Context, q api.LogQuery) (api.LogLines, error) {
+func (r *Reader) Lines(ctx context.Context, q logapi.LogQuery) (logapi.LogLines, error) {
 	position, err := startCursor(q)
 	if err != nil {
-		return api.LogLines{}, err
+		return logapi.LogLines{}, err
 	}
 	if q.Node != "" {
 		if _, ok := r.Nodes.View(q.Node); !ok {
-			return api.LogLines{}, odb.Errorf(odb.NotFound, "read logs", "", "node %s not found", q.Node)
+			return logapi.LogLines{}, odb.Errorf(odb.NotFound, "read logs", "", "node %s not found", q.Node)
 		}
 	}
 	out := r.query(ctx, q, position)
@@ -79,7 +80,7 @@ func (r *Reader) Lines(ctx context.Context, q api.LogQuery) (api.LogLines, error
 }
 
 // startCursor returns the cursor in q.After or q.Before, which are mutually exclusive.
-func startCursor(q api.LogQuery) (cursor, error) {
+func startCursor(q logapi.LogQuery) (cursor, error) {
 	switch {
 	case q.After != "" && q.Before != "":
 		return cursor{}, odb.Errorf(odb.Invalid, "read logs", "", "after and before are mutually exclusive")
@@ -125,7 +126,7 @@ func matchesNode(v member.View, node string) bool {
 }
 
 // query queries the nodes once and merges their results.
-func (r *Reader) query(ctx context.Context, q api.LogQuery, position cursor) api.LogLines {
+func (r *Reader) query(ctx context.Context, q logapi.LogQuery, position cursor) logapi.LogLines {
 	limit := min(cmp.Or(max(q.Limit, 0), defaultLimit), maxLimit)
 	forward := q.After != "" || q.Oldest
 	ctx, cancel := context.WithTimeout(ctx, peer.Patience)
@@ -134,7 +135,7 @@ func (r *Reader) query(ctx context.Context, q api.LogQuery, position cursor) api
 		return requestFor(q, position, v.ID, limit, forward)
 	}
 	var all []*nodeResult
-	out := api.LogLines{Items: []api.LogLine{}, Coverage: api.Coverage{Missing: []string{}}}
+	out := logapi.LogLines{Items: []logapi.LogLine{}, Coverage: api.Coverage{Missing: []string{}}}
 	for _, reply := range r.queryNodes(ctx, q.Node, requestTo) {
 		out.Coverage.Of++
 		if reply.Err != nil {
@@ -194,7 +195,7 @@ func (r *Reader) queryNodes(ctx context.Context, nodeFilter string, requestTo fu
 
 // requestFor returns the request for one node. A node that is not in the cursor is positioned by
 // time.
-func requestFor(q api.LogQuery, position cursor, nodeID string, limit int, forward bool) searchRequest {
+func requestFor(q logapi.LogQuery, position cursor, nodeID string, limit int, forward bool) searchRequest {
 	out := searchRequest{
 		CID: q.CID, Level: q.Level, Component: q.Component, Service: q.Service, Search: q.Search, From: q.From, To: q.To, Limit: limit, Forward: forward,
 	}

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
+	"signalbox.internal/node/wire/logapi"
 )
 
 // testNode is a node that logs.
@@ -37,7 +37,7 @@ func startNodes(t *testing.T, names ...string) []*testNode {
 }
 
 // follow reads from a cursor until there are no more lines.
-func follow(t *testing.T, b *testNode, q api.LogQuery) (lines []string, cursor string) {
+func follow(t *testing.T, b *testNode, q logapi.LogQuery) (lines []string, cursor string) {
 	t.Helper()
 	for {
 		page, err := b.reader.Lines(t.Context(), q)
@@ -55,10 +55,10 @@ func follow(t *testing.T, b *testNode, q api.LogQuery) (lines []string, cursor s
 	}
 }
 
-func messages(page api.LogLines) []string {
+func messages(page logapi.LogLines) []string {
 	var out []string
 	for _, l := range page.Items {
-		out = append(out, strings.TrimSpace(l.Node+" "+l.Message+" "+api.LogFields(l.Fields)))
+		out = append(out, strings.TrimSpace(l.Node+" "+l.Message+" "+logapi.LogFields(l.Fields)))
 	}
 	return out
 }
@@ -78,12 +78,12 @@ func TestPages(t *testing.T) {
 		want = append(want, fmt.Sprintf("%s line i=%d", b.Name, i))
 	}
 	for _, limit := range []int{1, 7, 50, 1000} {
-		got, _ := follow(t, all[0], api.LogQuery{Limit: limit, Oldest: true})
+		got, _ := follow(t, all[0], logapi.LogQuery{Limit: limit, Oldest: true})
 		if !slices.Equal(got, want) {
 			t.Errorf("onward by %d: %q, want %q", limit, got, want)
 		}
 		got = nil
-		for q := (api.LogQuery{Limit: limit}); ; {
+		for q := (logapi.LogQuery{Limit: limit}); ; {
 			page, err := all[1].reader.Lines(t.Context(), q)
 			if err != nil {
 				t.Fatal(err)
@@ -107,17 +107,17 @@ func TestFollow(t *testing.T) {
 	all[1].Off.Store(true)
 	all[0].log.Info("first")
 	all[1].log.Info("unseen")
-	page, err := all[0].reader.Lines(t.Context(), api.LogQuery{})
+	page, err := all[0].reader.Lines(t.Context(), logapi.LogQuery{})
 	if err != nil || !slices.Equal(messages(page), []string{"one first"}) || !slices.Equal(page.Coverage.Missing, []string{"two"}) {
 		t.Fatalf("%+v, %v", page, err)
 	}
 	all[1].Off.Store(false)
-	got, cursor := follow(t, all[0], api.LogQuery{Limit: 10, After: page.Cursor})
+	got, cursor := follow(t, all[0], logapi.LogQuery{Limit: 10, After: page.Cursor})
 	if want := []string{"two unseen"}; !slices.Equal(got, want) {
 		t.Errorf("after it came back: %q, want %q", got, want)
 	}
 	time.AfterFunc(50*time.Millisecond, func() { all[1].log.Warn("news") })
-	page, err = all[0].reader.Lines(t.Context(), api.LogQuery{After: cursor, Wait: true})
+	page, err = all[0].reader.Lines(t.Context(), logapi.LogQuery{After: cursor, Wait: true})
 	if want := []string{"two news"}; err != nil || !slices.Equal(messages(page), want) {
 		t.Errorf("waited for: %+v, %v, want %q", page, err, want)
 	}
@@ -137,7 +137,7 @@ func TestServiceFilter(t *testing.T) {
 		log.Info("no service")
 	}
 	readers[1].Handle(nodes[1].Mux)
-	page, err := readers[0].Lines(t.Context(), api.LogQuery{Service: "orders"})
+	page, err := readers[0].Lines(t.Context(), logapi.LogQuery{Service: "orders"})
 	if err != nil || len(page.Items) != 2 || page.Items[0].Message != "wanted" || page.Items[1].Message != "wanted" {
 		t.Errorf("got %q, %v; want the one matching line of each node", messages(page), err)
 	}

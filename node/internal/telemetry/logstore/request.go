@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/logapi"
 )
 
 // searchRequest is the query that is sent to one node.
@@ -37,7 +37,7 @@ func (q *searchRequest) matches(l *entry) bool {
 }
 
 // matchesService reports whether a line belongs to a service. An empty name matches every line.
-func matchesService(l api.LogLine, service string) bool {
+func matchesService(l logapi.LogLine, service string) bool {
 	if service == "" {
 		return true
 	}
@@ -57,5 +57,5 @@ func containsText(l *entry, text string) bool {
 	if strings.Contains(strings.ToLower(l.Message), text) || strings.Contains(strings.ToLower(l.Component), text) || strings.Contains(strings.ToLower(l.CID), text) {
 		return true
 	}
-	return l.Fields != nil && strings.Contains(strings.ToLower(api.LogFields(l.Fields)), text)
+	return l.Fields != nil && strings.Contains(strings.ToLower(logapi.LogFields(l.Fields)), text)
 }

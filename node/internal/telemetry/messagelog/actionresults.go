@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // discardKey is the key under which the [actionResult] of a discard is stored. It cannot collide with
@@ -18,7 +19,7 @@ const discardKey = "\xffdiscard"
 // actionResult is the result of resending or discarding one attempt, stored as a row of the table "resent". It
 // is written before the request returns, whereas attempts are written asynchronously.
 type actionResult struct {
-	api.Resent
+	messageapi.Resent
 	At time.Time `json:"at,omitzero"`
 	By string    `json:"by,omitempty"` // account that made the request
 }
@@ -29,15 +30,15 @@ type actionResults map[string]actionResult
 
 // resolution returns how the attempt was resolved: by its first successful resend, or else by its
 // discard. It returns nil if there is neither.
-func (results actionResults) resolution() *api.Resolution {
-	var first *api.Resolution
+func (results actionResults) resolution() *messageapi.Resolution {
+	var first *messageapi.Resolution
 	for _, m := range results {
 		if m.Outcome == outcomes[outcomeDone] && (first == nil || m.At.Before(first.At)) {
-			first = &api.Resolution{How: api.ResolvedByResend, At: m.At, By: m.By, CID: m.CID}
+			first = &messageapi.Resolution{How: messageapi.ResolvedByResend, At: m.At, By: m.By, CID: m.CID}
 		}
 	}
 	if m, ok := results[discardKey]; ok && first == nil {
-		return &api.Resolution{How: api.ResolvedByDiscard, At: m.At, By: m.By}
+		return &messageapi.Resolution{How: messageapi.ResolvedByDiscard, At: m.At, By: m.By}
 	}
 	return first
 }
@@ -148,7 +149,7 @@ func readActionResults(path, idsJSON string, dst map[int64]actionResults) error 
 
 // saveActionResult stores the result of resending or discarding the attempt with the given local ID.
 // account made the request. For a discard, idempotencyKey is [discardKey].
-func (l *Log) saveActionResult(ctx context.Context, id int64, idempotencyKey, account string, result api.Resent) error {
+func (l *Log) saveActionResult(ctx context.Context, id int64, idempotencyKey, account string, result messageapi.Resent) error {
 	text, err := json.Marshal(actionResult{Resent: result, At: l.cfg.Now().UTC(), By: account})
 	if err != nil {
 		return err
@@ -170,8 +171,8 @@ func (l *Log) saveActionResult(ctx context.Context, id int64, idempotencyKey, ac
 
 // ActionHistory is what earlier resends and discards of an attempt have done.
 type ActionHistory struct {
-	Resolution *api.Resolution // nil if none has resolved it
-	SameKey    api.Resent      // the resend with the given idempotency key; without a CID if there is none
+	Resolution *messageapi.Resolution // nil if none has resolved it
+	SameKey    messageapi.Resent      // the resend with the given idempotency key; without a CID if there is none
 }
 
 // Actions reads the stored results for an attempt on this node.
@@ -183,9 +184,9 @@ func (l *Log) Actions(e *Entry, idempotencyKey string) (ActionHistory, error) {
 
 // Action is the result of a resend or discard. Its JSON is a peer request.
 type Action struct {
-	Key    string      `json:"key"` // idempotency key
-	By     string      `json:"by"`  // the requesting account
-	Result *api.Resent `json:"result,omitempty"`
+	Key    string             `json:"key"` // idempotency key
+	By     string             `json:"by"`  // the requesting account
+	Result *messageapi.Resent `json:"result,omitempty"`
 }
 
 // markRequest asks a node to store an action with one of its attempts.
@@ -205,11 +206,11 @@ func (l *Log) SaveAction(ctx context.Context, e *Entry, action Action) error {
 
 // SaveLetterAction stores the action that has resolved a dead letter with the attempt that produced it, if a
 // reachable node still stores that attempt.
-func (l *Log) SaveLetterAction(ctx context.Context, letter api.Message, action Action) {
+func (l *Log) SaveLetterAction(ctx context.Context, letter messageapi.Message, action Action) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), PeerTimeout)
 	defer cancel()
 	key, _ := deadLetterKey(letter.ID)
-	for _, a := range l.histories(ctx, []api.Message{letter}, listQuery{}, &api.Coverage{})[letter.Identity].Attempts {
+	for _, a := range l.histories(ctx, []messageapi.Message{letter}, listQuery{}, &api.Coverage{})[letter.Identity].Attempts {
 		if a.DeadLetterKey != key {
 			continue
 		}
@@ -224,7 +225,7 @@ func (l *Log) localMark(ctx context.Context, req markRequest) (struct{}, error) 
 	if err != nil || req.Result == nil {
 		return struct{}{}, err
 	}
-	if req.Result.Outcome == api.ResolvedByDiscard {
+	if req.Result.Outcome == messageapi.ResolvedByDiscard {
 		req.Key = discardKey
 	}
 	return struct{}{}, l.saveActionResult(ctx, id, req.Key, req.By, *req.Result)

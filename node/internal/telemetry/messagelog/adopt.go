@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
@@ -104,8 +105,8 @@ func (l *Log) restoredAt(ctx context.Context) (time.Time, error) {
 // listedUnderFormerName reports whether a failure is unresolved under the identity that it had before its
 // channel was renamed.
 func (l *Log) listedUnderFormerName(ctx context.Context, r *record) bool {
-	page, _ := l.List(ctx, api.MessageQuery{CID: r.cid, Unresolved: true}, content.Permission{}) // if in doubt, it is listed twice
-	return slices.ContainsFunc(page.Items, func(m api.Message) bool { return m.Source == r.summary.Source && m.Identity != r.identity() })
+	page, _ := l.List(ctx, messageapi.MessageQuery{CID: r.cid, Unresolved: true}, content.Permission{}) // if in doubt, it is listed twice
+	return slices.ContainsFunc(page.Items, func(m messageapi.Message) bool { return m.Source == r.summary.Source && m.Identity != r.identity() })
 }
 
 // recordOfFailure converts a source's error record, which other systems may have edited, to a failed attempt.

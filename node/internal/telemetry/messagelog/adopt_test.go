@@ -4,10 +4,10 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,7 +26,7 @@ func TestAdoptAddsOnlyMissingFailures(t *testing.T) {
 		r.clock.add(after)
 		r.Adopt(t.Context(), channel, failures)
 		r.waitFlushed(t)
-		if got := r.list(t, api.MessageQuery{Unresolved: true}); len(got) != want || r.stored.Load() != stored {
+		if got := r.list(t, messageapi.MessageQuery{Unresolved: true}); len(got) != want || r.stored.Load() != stored {
 			t.Fatalf("%s: got %+v and %d stored attempts; want %d messages and %d attempts", when, got, r.stored.Load(), want, stored)
 		}
 	}

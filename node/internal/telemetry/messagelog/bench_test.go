@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -68,8 +68,8 @@ type discardSink struct{}
 func (discardSink) Take(*trace.Exchange) {}
 
 // lookups returns typical queries, each with few or no matches.
-func lookups(n int) map[string]api.MessageQuery {
-	return map[string]api.MessageQuery{
+func lookups(n int) map[string]messageapi.MessageQuery {
+	return map[string]messageapi.MessageQuery{
 		"cid":     {CID: fmt.Sprintf("%032x", uint64(n/3)*0x9E3779B97F4A7C15)},
 		"service": {Service: "orders.other"},
 		"failed":  {Outcome: []string{"failed"}, Service: "orders.service-8"},

@@ -7,7 +7,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -38,7 +38,7 @@ func (r *record) groupID() failureGroupID {
 }
 
 // groupIDOfMessage returns the ID of a message's failure group.
-func groupIDOfMessage(m api.Message) failureGroupID {
+func groupIDOfMessage(m messageapi.Message) failureGroupID {
 	return hashFailure(m.Service, m.Channel, m.Code, m.Place, m.Error)
 }
 

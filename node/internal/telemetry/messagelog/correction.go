@@ -1,6 +1,6 @@
 package messagelog
 
-import "signalbox.internal/node/api"
+import "signalbox.internal/node/wire/messageapi"
 
 // storedCorrection is the stored form of a [trace.Correction]. The texts are redacted and encrypted like an
 // input, and empty if they could not be stored.
@@ -21,7 +21,7 @@ func (l *Log) encryptCorrection(r *record) {
 }
 
 // correctionContent returns the texts of a record's correction; nil if it has none.
-func (l *Log) correctionContent(r *record) (original, edited *api.Content) {
+func (l *Log) correctionContent(r *record) (original, edited *messageapi.Content) {
 	c := r.summary.Correction
 	return APIContent(l.decrypt(c.Original, r.cid, "original"), c.Type, true), APIContent(l.decrypt(c.Edited, r.cid, "edited"), c.Type, true)
 }

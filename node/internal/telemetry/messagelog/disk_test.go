@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // diskUsage returns the disk usage of a directory.
@@ -46,17 +46,17 @@ func TestSizeLimit(t *testing.T) {
 			t.Fatalf("after %d messages %d bytes are taken, more than %d", 60*(i+1), got, room)
 		}
 	}
-	if got := r.list(t, api.MessageQuery{CID: "failed"}); len(got) != 1 {
+	if got := r.list(t, messageapi.MessageQuery{CID: "failed"}); len(got) != 1 {
 		t.Error("the message that failed was pushed out")
 	}
-	if n := len(r.list(t, api.MessageQuery{Limit: 1000})); n < 20 || n > 100 {
+	if n := len(r.list(t, messageapi.MessageQuery{Limit: 1000})); n < 20 || n > 100 {
 		t.Errorf("%d messages are there", n)
 	}
-	if got := r.list(t, api.MessageQuery{CID: "well-3-59"}); len(got) != 1 {
+	if got := r.list(t, messageapi.MessageQuery{CID: "well-3-59"}); len(got) != 1 {
 		t.Error("the newest message is not there")
 	}
 	r.clock.add(8 * 24 * time.Hour)
-	if n := len(r.list(t, api.MessageQuery{})); n != 0 {
+	if n := len(r.list(t, messageapi.MessageQuery{})); n != 0 {
 		t.Errorf("after more than the days that they are kept, %d messages are there", n)
 	}
 }
@@ -71,7 +71,7 @@ func TestScanner(t *testing.T) {
 		})
 	}
 	r.waitFlushed(t)
-	if n := len(r.list(t, api.MessageQuery{})); n != 1 {
+	if n := len(r.list(t, messageapi.MessageQuery{})); n != 1 {
 		t.Errorf("%d messages are on the disk after a second of a scanner", n)
 	}
 	if got, err := r.Trace(t.Context(), "scan-2990"); err != nil || len(got.Messages) != 1 || got.Messages[0].Outcome != "refused" {
@@ -100,7 +100,7 @@ func TestDamagedFile(t *testing.T) {
 	again.exchange("new", nil)
 	again.waitFlushed(t)
 	var cids []string
-	for _, m := range again.list(t, api.MessageQuery{}) {
+	for _, m := range again.list(t, messageapi.MessageQuery{}) {
 		cids = append(cids, m.CID)
 	}
 	if got := strings.Join(cids, " "); got != "new failed" {
@@ -139,7 +139,7 @@ func TestNoDisk(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.waitFlushed(t)
-	if len(r.Problems()) != 0 || len(r.list(t, api.MessageQuery{CID: "first"})) != 1 {
+	if len(r.Problems()) != 0 || len(r.list(t, messageapi.MessageQuery{CID: "first"})) != 1 {
 		t.Errorf("with a disk again: %v", r.Problems())
 	}
 }
@@ -159,7 +159,7 @@ func TestKilled(t *testing.T) {
 	again := newRig(t, peertest.New(t, "one")[0], left, snap)
 	again.exchange("new", fail)
 	again.waitFlushed(t)
-	if got := again.list(t, api.MessageQuery{}); len(got) != 2 || !got[1].Input {
+	if got := again.list(t, messageapi.MessageQuery{}); len(got) != 2 || !got[1].Input {
 		t.Errorf("after a kill there are %+v", got)
 	}
 }

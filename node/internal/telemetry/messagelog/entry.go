@@ -9,12 +9,13 @@ import (
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // Entry is a stored attempt, with what is needed to repeat its call.
 type Entry struct {
-	Message  api.Message // as it is listed, with its current state
-	TargetID string      // of the attempt that a resend or discard must act on; see [history.targetIndex]
+	Message  messageapi.Message // as it is listed, with its current state
+	TargetID string             // of the attempt that a resend or discard must act on; see [history.targetIndex]
 
 	CID           string
 	Transport     string
@@ -26,7 +27,7 @@ type Entry struct {
 	Path          string
 	Security      string
 	User          string
-	Records       string // see [api.Message.Records]
+	Records       string // see [messageapi.Message.Records]
 	DeadLetterKey string
 	Keys          []trace.Key
 
@@ -108,7 +109,7 @@ func (l *Log) Load(ctx context.Context, id string) (*Entry, error) {
 	if r.batch {
 		return nil, errors.New("it is a successful batch of a file; select the file's last or failed batch")
 	}
-	rows := []api.Message{l.messageOf(r, "")} // also decrypts the keys, which a resend retains
+	rows := []messageapi.Message{l.messageOf(r, "")} // also decrypts the keys, which a resend retains
 	var coverage api.Coverage
 	h := l.setLifecycles(ctx, rows, listQuery{}, &coverage)[rows[0].Identity]
 	if slices.Contains(coverage.Missing, ODBDisplayName) {
@@ -119,7 +120,7 @@ func (l *Log) Load(ctx context.Context, id string) (*Entry, error) {
 	}
 	e := l.entryOf(r, input)
 	e.Message, e.TargetID = rows[0], id
-	if e.Message.State != api.MessageDone {
+	if e.Message.State != messageapi.MessageDone {
 		e.TargetID = h.Attempts[h.targetIndex()].ID
 	}
 	return e, nil

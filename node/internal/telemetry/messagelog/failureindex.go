@@ -11,6 +11,7 @@ import (
 	"unique"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // failureIndex holds this node's failures that may be unresolved, so that they can be counted without
@@ -163,13 +164,13 @@ func (idx *failureIndex) setState(checked failureSnapshot, state string, nowID i
 	f := idx.byIdentity[checked.identity]
 	switch {
 	case f == nil || f.id != checked.id || f.version != checked.version:
-	case state != api.MessageFailed && state != api.MessageRetrying:
+	case state != messageapi.MessageFailed && state != messageapi.MessageRetrying:
 		delete(idx.byIdentity, checked.identity)
 	case f.linked == nil:
 		f.nextCheck = math.MaxInt64
 	default:
 		wait := min(max((nowID-f.id)/4, minRecheckInterval.Microseconds()*idsPerMicrosecond), maxRecheckInterval.Microseconds()*idsPerMicrosecond)
-		f.uncounted, f.nextCheck = state == api.MessageRetrying, nowID+wait
+		f.uncounted, f.nextCheck = state == messageapi.MessageRetrying, nowID+wait
 	}
 }
 
@@ -214,7 +215,7 @@ func (l *Log) refreshFailures(ctx context.Context) (partial bool, err error) {
 // first. It stops at the deadline, and the next call resumes.
 func (l *Log) loadFailures(ctx context.Context, deadline time.Time) error {
 	for l.failures.loadedTo != math.MaxInt64 && time.Now().Before(deadline) {
-		q := listQuery{MessageQuery: api.MessageQuery{Unresolved: true, Limit: failureBatchSize}, Oldest: true, From: l.failures.loadedTo + 1, To: math.MaxInt64}
+		q := listQuery{MessageQuery: messageapi.MessageQuery{Unresolved: true, Limit: failureBatchSize}, Oldest: true, From: l.failures.loadedTo + 1, To: math.MaxInt64}
 		more, at, err := l.store.list(ctx, q, &matcher{}, func(r *record) { l.failures.observe(r, l.tag) })
 		if err != nil {
 			return err
@@ -255,9 +256,9 @@ func (l *Log) checkActionResults(failures []failureSnapshot, nowID int64) (remai
 	for _, c := range failures {
 		switch {
 		case results[c.id].resolution() != nil:
-			l.failures.setState(c, api.MessageResolved, nowID)
+			l.failures.setState(c, messageapi.MessageResolved, nowID)
 		case c.linked == nil:
-			l.failures.setState(c, api.MessageFailed, nowID)
+			l.failures.setState(c, messageapi.MessageFailed, nowID)
 		default:
 			remaining = append(remaining, c)
 		}
@@ -270,10 +271,10 @@ func (l *Log) checkActionResults(failures []failureSnapshot, nowID int64) (remai
 func (l *Log) checkAttempts(ctx context.Context, failures []failureSnapshot, nowID int64) {
 	ctx, cancel := context.WithTimeout(ctx, maxRefreshTime)
 	defer cancel()
-	rows := make([]api.Message, len(failures))
+	rows := make([]messageapi.Message, len(failures))
 	for i, c := range failures {
 		o := c.origin.Value()
-		rows[i] = api.Message{
+		rows[i] = messageapi.Message{
 			ID: formatID(c.id, l.tag), Identity: c.identity, CID: c.linked.cid, Source: c.linked.source, Transport: o.transport, Channel: o.channel, Outcome: outcomes[outcomeFailed],
 		}
 	}

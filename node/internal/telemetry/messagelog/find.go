@@ -9,7 +9,7 @@ import (
 
 	"github.com/ncruces/go-sqlite3"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // maxScanTime limits how long a node searches for one page of results. When the time is up, the node returns
@@ -18,7 +18,7 @@ const maxScanTime = time.Second
 
 // listQuery asks a node for one page of its messages.
 type listQuery struct {
-	api.MessageQuery
+	messageapi.MessageQuery
 	Content   bool  `json:"in_content"` // search the content too
 	Oldest    bool  `json:"oldest"`     // oldest first
 	Forwarded bool  `json:"handed"`     // include requests that were forwarded to another node
@@ -48,9 +48,9 @@ func (q listQuery) idBefore(id int64) int64 {
 
 // nodePage is one node's response to a [listQuery].
 type nodePage struct {
-	Items []api.Message `json:"items"`
-	More  bool          `json:"more"` // the scan stopped at the ID in At, and more messages may match
-	At    int64         `json:"at"`   // the last ID that the scan has covered
+	Items []messageapi.Message `json:"items"`
+	More  bool                 `json:"more"` // the scan stopped at the ID in At, and more messages may match
+	At    int64                `json:"at"`   // the last ID that the scan has covered
 }
 
 // scan iterates over one segment in ID order.
@@ -85,7 +85,7 @@ func (s *store) list(ctx context.Context, q listQuery, m *matcher, visit func(*r
 			}
 			continue
 		}
-		if found == q.Limit {
+		if found == int(q.Limit) {
 			return true, lastID, nil
 		}
 		lastID = sc.next

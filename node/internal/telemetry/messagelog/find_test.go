@@ -8,10 +8,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // startThreeNodes starts the logs of three nodes with messages from the same period, and returns their
@@ -54,7 +55,7 @@ func TestPagesOfAllNodes(t *testing.T) {
 	var first []string
 	for i, limit := range []int{1, 7, 60, 1000} {
 		var got []string
-		for _, m := range rigs[i%3].list(t, api.MessageQuery{Limit: limit}) {
+		for _, m := range rigs[i%3].list(t, messageapi.MessageQuery{Limit: wire.Limit(limit)}) {
 			got = append(got, m.CID)
 		}
 		if first == nil {
@@ -77,34 +78,34 @@ func TestSearch(t *testing.T) {
 	t.Parallel()
 	rigs, _, start := startThreeNodes(t)
 	for name, c := range map[string]struct {
-		query api.MessageQuery
+		query messageapi.MessageQuery
 		want  int
 	}{
-		"cid":                 {api.MessageQuery{CID: "cid-007"}, 1},
-		"node":                {api.MessageQuery{Node: "two"}, 20},
-		"failed":              {api.MessageQuery{Outcome: []string{"failed"}}, 12},
-		"failed or done":      {api.MessageQuery{Outcome: []string{"failed", "done"}}, 60},
-		"service":             {api.MessageQuery{Service: "orders"}, 60},
-		"another service":     {api.MessageQuery{Service: "other"}, 0},
-		"connection":          {api.MessageQuery{Outgoing: "erp"}, 12},
-		"another connection":  {api.MessageQuery{Outgoing: "orders"}, 0},
-		"time":                {api.MessageQuery{From: start.Add(time.Second), To: start.Add(11 * time.Second)}, 20},
-		"error":               {api.MessageQuery{Search: "No Such ORDER"}, 12},
-		"path":                {api.MessageQuery{Search: "/ord", Outcome: []string{"done"}}, 48},
-		"content":             {api.MessageQuery{Search: "łódź"}, 60},
-		"field":               {api.MessageQuery{Search: "number=42"}, 1},
-		"field in any case":   {api.MessageQuery{Search: "City=łódź", Node: "one"}, 20},
-		"a part of the value": {api.MessageQuery{Search: "city=łód"}, 0},
-		"another field":       {api.MessageQuery{Search: "town=42"}, 0},
+		"cid":                 {messageapi.MessageQuery{CID: "cid-007"}, 1},
+		"node":                {messageapi.MessageQuery{Node: "two"}, 20},
+		"failed":              {messageapi.MessageQuery{Outcome: []string{"failed"}}, 12},
+		"failed or done":      {messageapi.MessageQuery{Outcome: []string{"failed", "done"}}, 60},
+		"service":             {messageapi.MessageQuery{Service: "orders"}, 60},
+		"another service":     {messageapi.MessageQuery{Service: "other"}, 0},
+		"connection":          {messageapi.MessageQuery{Outgoing: "erp"}, 12},
+		"another connection":  {messageapi.MessageQuery{Outgoing: "orders"}, 0},
+		"time":                {messageapi.MessageQuery{From: start.Add(time.Second), To: start.Add(11 * time.Second)}, 20},
+		"error":               {messageapi.MessageQuery{Search: "No Such ORDER"}, 12},
+		"path":                {messageapi.MessageQuery{Search: "/ord", Outcome: []string{"done"}}, 48},
+		"content":             {messageapi.MessageQuery{Search: "łódź"}, 60},
+		"field":               {messageapi.MessageQuery{Search: "number=42"}, 1},
+		"field in any case":   {messageapi.MessageQuery{Search: "City=łódź", Node: "one"}, 20},
+		"a part of the value": {messageapi.MessageQuery{Search: "city=łód"}, 0},
+		"another field":       {messageapi.MessageQuery{Search: "town=42"}, 0},
 	} {
 		if got := rigs[1].list(t, c.query); len(got) != c.want {
 			t.Errorf("%s: %d messages, not %d", name, len(got), c.want)
 		}
 	}
-	if _, err := rigs[0].List(t.Context(), api.MessageQuery{Search: "number=42"}, content.Permission{}); err == nil || !strings.Contains(err.Error(), "which your role does not have") {
+	if _, err := rigs[0].List(t.Context(), messageapi.MessageQuery{Search: "number=42"}, content.Permission{}); err == nil || !strings.Contains(err.Error(), "which your role does not have") {
 		t.Errorf("who may not read content searches it: %v", err)
 	}
-	if page, err := rigs[0].List(t.Context(), api.MessageQuery{Search: "łódź"}, content.Permission{}); err != nil || len(page.Items) != 0 {
+	if page, err := rigs[0].List(t.Context(), messageapi.MessageQuery{Search: "łódź"}, content.Permission{}); err != nil || len(page.Items) != 0 {
 		t.Errorf("who may not read content finds %d messages by it, %v", len(page.Items), err)
 	}
 }

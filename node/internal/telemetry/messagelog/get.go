@@ -3,7 +3,7 @@ package messagelog
 import (
 	"context"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // get returns a local message with its content, or nil if this node does not have it.
@@ -79,16 +79,16 @@ func (l *Log) decrypt(ciphertext, cid, part string) []byte {
 
 // traceResponse is a node's messages and spans for one correlation ID.
 type traceResponse struct {
-	Messages []api.Message `json:"messages"`
-	Spans    []api.Span    `json:"spans"`
-	Missing  int           `json:"missing"` // number of spans that were not stored
+	Messages []messageapi.Message `json:"messages"`
+	Spans    []messageapi.Span    `json:"spans"`
+	Missing  int                  `json:"missing"` // number of spans that were not stored
 }
 
 // maxTraceMessages limits the messages that a node returns for one correlation ID.
 const maxTraceMessages = 200
 
 // localTrace returns this node's messages and spans for the correlation ID in filter.
-func (l *Log) localTrace(ctx context.Context, filter api.MessageQuery) (traceResponse, error) {
+func (l *Log) localTrace(ctx context.Context, filter messageapi.MessageQuery) (traceResponse, error) {
 	q := listQuery{MessageQuery: filter, Oldest: true, Forwarded: true}
 	q.Limit = maxTraceMessages
 	l.awaitFlush(ctx)

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,8 +23,8 @@ const enrolledByRestore = "restore"
 
 // AddGone adds the lost logs that could have had messages of q's node and period. It does not wait
 // again for the nodes that are already missing.
-func (l *Log) AddGone(ctx context.Context, q api.MessageQuery, c *api.Coverage) {
-	q = api.MessageQuery{Node: q.Node, From: q.From, To: q.To}
+func (l *Log) AddGone(ctx context.Context, q messageapi.MessageQuery, c *api.Coverage) {
+	q = messageapi.MessageQuery{Node: q.Node, From: q.From, To: q.To}
 	if r := l.rules.Load(); r != nil {
 		q.From = instant.Latest(q.From, l.cfg.Now().Add(-r.retention.maxAge))
 	}
@@ -49,7 +50,7 @@ func (l *Log) AddGone(ctx context.Context, q api.MessageQuery, c *api.Coverage) 
 }
 
 // localGone returns the period of this node's lost segments, for each reason.
-func (l *Log) localGone(_ context.Context, q api.MessageQuery) ([]api.GoneLog, error) {
+func (l *Log) localGone(_ context.Context, q messageapi.MessageQuery) ([]api.GoneLog, error) {
 	byReason := map[string]api.GoneLog{}
 	for _, e := range l.store.goneSegments() {
 		g := api.GoneLog{Node: l.cfg.Node, From: timeOfID(e.First), Until: timeOfID(e.Last), Reason: e.Gone}
@@ -62,13 +63,13 @@ func (l *Log) localGone(_ context.Context, q api.MessageQuery) ([]api.GoneLog, e
 	return slices.Collect(maps.Values(byReason)), nil
 }
 
-func affects(g api.GoneLog, nodeID string, q api.MessageQuery) bool {
+func affects(g api.GoneLog, nodeID string, q messageapi.MessageQuery) bool {
 	return (q.Node == "" || q.Node == g.Node || q.Node == nodeID) && !g.Until.Before(q.From) && (q.To.IsZero() || g.From.Before(q.To))
 }
 
 // logsOfFormerMembers derives lost logs from the list of members, so it also covers removals by
 // earlier releases.
-func logsOfFormerMembers(all []odb.Member, q api.MessageQuery) (gone []api.GoneLog) {
+func logsOfFormerMembers(all []odb.Member, q messageapi.MessageQuery) (gone []api.GoneLog) {
 	for _, m := range all {
 		g := api.GoneLog{Node: m.Name, Until: m.Joined, Reason: api.GoneRestored}
 		isOlder := func(other odb.Member) bool { return other.Joined.Before(m.Joined) }
@@ -106,7 +107,7 @@ func whyRemoved(m odb.Member, all []odb.Member) string {
 // respond.
 func (l *Log) notFound(ctx context.Context, id string, missing []string) error {
 	c := api.Coverage{Missing: missing}
-	l.AddGone(ctx, api.MessageQuery{}, &c)
+	l.AddGone(ctx, messageapi.MessageQuery{}, &c)
 	var gaps strings.Builder
 	for _, g := range c.Gone {
 		gaps.WriteString("; not searched: " + g.Describe(func(t time.Time) string { return t.UTC().Format(time.RFC3339) }))

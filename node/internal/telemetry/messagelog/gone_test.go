@@ -12,11 +12,12 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
 // expectGone checks the lost logs of a query. Each is "NODE REASON".
-func (r *rig) expectGone(t *testing.T, q api.MessageQuery, want ...string) {
+func (r *rig) expectGone(t *testing.T, q messageapi.MessageQuery, want ...string) {
 	t.Helper()
 	<-r.opened
 	page, err := r.List(t.Context(), q, reader)
@@ -46,9 +47,9 @@ func TestGoneWithItsNode(t *testing.T) {
 		{ID: "7", Name: "expired", Removed: ago(200), MemberReport: ran},
 	}
 	r.cfg.Members = func() []odb.Member { return members }
-	r.expectGone(t, api.MessageQuery{Key: "o1"}, "a restored", "b replaced", "c removed")
-	r.expectGone(t, api.MessageQuery{Node: "b"}, "b replaced")
-	r.expectGone(t, api.MessageQuery{From: ago(15)}, "c removed")
+	r.expectGone(t, messageapi.MessageQuery{Key: "o1"}, "a restored", "b replaced", "c removed")
+	r.expectGone(t, messageapi.MessageQuery{Node: "b"}, "b replaced")
+	r.expectGone(t, messageapi.MessageQuery{From: ago(15)}, "c removed")
 	timeline, _ := r.Timeline(t.Context(), "o1")
 	trace, _ := r.Trace(t.Context(), "cid")
 	for i, c := range []api.Coverage{timeline.Coverage, trace.Coverage} {
@@ -81,7 +82,7 @@ func TestGoneWithItsFile(t *testing.T) {
 			if c.running && runtime.GOOS == "windows" {
 				t.Skip("an open file cannot be deleted")
 			}
-			dir, snap, all := t.TempDir(), snapshotOf(t, `{}`), api.MessageQuery{}
+			dir, snap, all := t.TempDir(), snapshotOf(t, `{}`), messageapi.MessageQuery{}
 			var r, other *rig
 			start := func() {
 				nodes := peertest.New(t, "one", "two")

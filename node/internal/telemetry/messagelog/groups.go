@@ -7,24 +7,24 @@ import (
 	"math"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // MaxGroups is how many failure groups a node or the cluster returns.
 const MaxGroups = 200
 
 // GroupOf returns a failure group that contains only m.
-func GroupOf(m api.Message) api.FailureGroup {
-	m.State, m.Cause, m.Phases = api.MessageFailed, groupIDOfMessage(m).String(), nil
-	return api.FailureGroup{
+func GroupOf(m messageapi.Message) messageapi.FailureGroup {
+	m.State, m.Cause, m.Phases = messageapi.MessageFailed, groupIDOfMessage(m).String(), nil
+	return messageapi.FailureGroup{
 		Cause: m.Cause, Pattern: errorPattern(m.Error), Count: 1, First: m.At, Last: m.At, Sample: m, SourceService: m.Service, SourceVersion: m.Version,
 	}
 }
 
 // LocalGroups groups this node's unresolved failures by cause. It counts them in the failure index,
 // and reads only one sample message per group from disk.
-func (l *Log) LocalGroups(ctx context.Context, q api.FailureGroupQuery) (out api.FailureGroups, err error) {
+func (l *Log) LocalGroups(ctx context.Context, q messageapi.FailureGroupQuery) (out messageapi.FailureGroups, err error) {
 	if out.Partial, err = l.refreshFailures(ctx); err != nil {
 		return out, err
 	}
@@ -61,7 +61,7 @@ func (s *store) eachFailure(ctx context.Context, ids []int64, visit func(*record
 	if len(ids) == 0 {
 		return nil
 	}
-	scans := s.scans(listQuery{MessageQuery: api.MessageQuery{Unresolved: true}, From: slices.Min(ids), To: math.MaxInt64})
+	scans := s.scans(listQuery{MessageQuery: messageapi.MessageQuery{Unresolved: true}, From: slices.Min(ids), To: math.MaxInt64})
 	defer closeAll(scans)
 	for _, sc := range scans {
 		err := sc.connect(ctx)

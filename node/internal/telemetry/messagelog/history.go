@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -51,14 +51,14 @@ type historyQuery struct {
 // attempt summarizes one attempt to process a message: the fields of a record that determine the
 // message's state.
 type attempt struct {
-	api.MessageAttempt
-	Retrying      bool            `json:"retrying,omitempty"`
-	DeadLetterKey string          `json:"letter,omitempty"`     // key of the dead letter that it led to
-	ChannelID     string          `json:"channel_id,omitempty"` // of a retrying attempt
-	Cause         string          `json:"cause,omitempty"`      // failure group ID; empty if it succeeded
-	Matches       bool            `json:"matches,omitempty"`    // it passes historyQuery.Filter
-	Resolution    *api.Resolution `json:"resolution,omitempty"` // set if a resend or discard resolved this attempt
-	KeyUnused     bool            `json:"key_unused,omitempty"` // no resend has the filter's ResendKey
+	messageapi.MessageAttempt
+	Retrying      bool                   `json:"retrying,omitempty"`
+	DeadLetterKey string                 `json:"letter,omitempty"`     // key of the dead letter that it led to
+	ChannelID     string                 `json:"channel_id,omitempty"` // of a retrying attempt
+	Cause         string                 `json:"cause,omitempty"`      // failure group ID; empty if it succeeded
+	Matches       bool                   `json:"matches,omitempty"`    // it passes historyQuery.Filter
+	Resolution    *messageapi.Resolution `json:"resolution,omitempty"` // set if a resend or discard resolved this attempt
+	KeyUnused     bool                   `json:"key_unused,omitempty"` // no resend has the filter's ResendKey
 }
 
 // history lists the attempts to process one message, including retries and resends.
@@ -76,8 +76,8 @@ const (
 	maxAttemptErrorBytes = 200
 )
 
-func attemptOf(m api.Message) attempt {
-	a := attempt{DeadLetterKey: m.DeadLetter, Retrying: m.State == api.MessageRetrying, MessageAttempt: api.MessageAttempt{
+func attemptOf(m messageapi.Message) attempt {
+	a := attempt{DeadLetterKey: m.DeadLetter, Retrying: m.State == messageapi.MessageRetrying, MessageAttempt: messageapi.MessageAttempt{
 		ID: m.ID, CID: m.CID, At: m.At, Node: m.Node, Outcome: m.Outcome, Error: m.Error, Resend: m.Resent != "" && m.Identity != m.ID,
 		CorrectedBy: m.CorrectedBy,
 	}}

@@ -10,16 +10,16 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/library/hl7"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // maxHL7Rows limits the segments and values of a view.
 const maxHL7Rows = 5000
 
-// hl7Viewer builds an [api.HL7View].
+// hl7Viewer builds an [messageapi.HL7View].
 type hl7Viewer struct {
-	api.HL7View
+	messageapi.HL7View
 	mask func(string) string
 	rows int
 	seen map[string]int // the segments of the current message, by name
@@ -27,7 +27,7 @@ type hl7Viewer struct {
 
 // hl7ViewOf returns the view of content that is already redacted and masked; nil unless it is valid
 // HL7, parsed or not. It masks each value again, because decoding can reveal a secret.
-func hl7ViewOf(c *api.Content, charset string, mask func(string) string) *api.HL7View {
+func hl7ViewOf(c *messageapi.Content, charset string, mask func(string) string) *messageapi.HL7View {
 	v := hl7Viewer{mask: mask, seen: map[string]int{}}
 	var valid bool
 	if gjson.Valid(c.Text) {
@@ -97,7 +97,7 @@ func (v *hl7Viewer) addSegments(m hl7.Message) {
 		if v.seen[name]++; v.seen[name] > 1 {
 			name = fmt.Sprintf("%s[%d]", name, v.seen[name])
 		}
-		v.Segments = append(v.Segments, api.HL7Segment{Name: name, Values: []api.HL7Value{}})
+		v.Segments = append(v.Segments, messageapi.HL7Segment{Name: name, Values: []messageapi.HL7Value{}})
 		for _, number := range slices.Sorted(maps.Keys(s.Fields)) {
 			v.addValue(fmt.Sprintf("%s-%d", name, number), s.Fields[number])
 		}
@@ -118,7 +118,7 @@ func (v *hl7Viewer) addValue(path string, value any) {
 	default:
 		if text := fmt.Sprint(value); text != "" && v.addRow() {
 			last := &v.Segments[len(v.Segments)-1]
-			last.Values = append(last.Values, api.HL7Value{Path: path, Text: v.mask(text)})
+			last.Values = append(last.Values, messageapi.HL7Value{Path: path, Text: v.mask(text)})
 		}
 	}
 }

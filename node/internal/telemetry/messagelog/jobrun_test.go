@@ -6,9 +6,9 @@ import (
 	"slices"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -28,7 +28,7 @@ func TestJobRunIsNotResentWithoutTheODB(t *testing.T) {
 		e.Identity = jobRunKeyPrefix + "1"
 	})
 	r.waitFlushed(t)
-	page, err := r.List(t.Context(), api.MessageQuery{Unresolved: true}, reader)
+	page, err := r.List(t.Context(), messageapi.MessageQuery{Unresolved: true}, reader)
 	if err != nil || len(page.Items) != 1 || !slices.Contains(page.Coverage.Missing, ODBDisplayName) {
 		t.Fatalf("got %+v, %v; want the message, in a list that lacks the ODB", page, err)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -74,7 +75,7 @@ func listedKeys(keys []trace.Key, f keyFilter) (listed []api.BusinessKey, more i
 }
 
 // messageOf converts a record of this node to its API form, with its business keys.
-func (l *Log) messageOf(r *record, f keyFilter) api.Message {
+func (l *Log) messageOf(r *record, f keyFilter) messageapi.Message {
 	m := r.toAPI(l.cfg.Node, l.tag)
 	m.Keys, m.MoreKeys = listedKeys(l.keysOf(r), f)
 	return m

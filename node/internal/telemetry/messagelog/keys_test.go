@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -75,7 +75,7 @@ func TestKeysAreStoredRegardlessOfSampling(t *testing.T) {
 		"": 31, "ORDER-7": 1, " order = ORDER-7 ": 1, "customer=ORDER-7": 0, "order-7": 0, "ORDER": 0, "a=b": 30, "customer=a=b": 30,
 		"DE1": 0, "OFF": 0, "row=1999": 1, "row=2000": 0,
 	} {
-		if got := r.list(t, api.MessageQuery{Key: key, Limit: 7}); len(got) != want {
+		if got := r.list(t, messageapi.MessageQuery{Key: key, Limit: 7}); len(got) != want {
 			t.Errorf("key %q: got %d messages, want %d", key, len(got), want)
 		}
 	}
@@ -119,14 +119,14 @@ func TestSearchReportsEvictedMessages(t *testing.T) {
 			r.waitFlushed(t)
 		}
 	}
-	if first, last := r.list(t, api.MessageQuery{Key: "100"}), r.list(t, api.MessageQuery{Key: "2999"}); len(first) != 0 || len(last) != 1 || diskUsage(t, dir) > 1<<20 {
+	if first, last := r.list(t, messageapi.MessageQuery{Key: "100"}), r.list(t, messageapi.MessageQuery{Key: "2999"}); len(first) != 0 || len(last) != 1 || diskUsage(t, dir) > 1<<20 {
 		t.Errorf("found %d old and %d new messages in %d bytes", len(first), len(last), diskUsage(t, dir))
 	}
 	r.stop()
 	r = newRig(t, peertest.New(t, "one")[0], dir, snap)
 	r.waitFlushed(t)
-	got, err := r.List(t.Context(), api.MessageQuery{Search: "100"}, reader)
-	if s := got.Scope; err != nil || !s.SizeLimited || !s.Since.After(start) || s.Content != api.ContentPartial || !s.Sampled {
+	got, err := r.List(t.Context(), messageapi.MessageQuery{Search: "100"}, reader)
+	if s := got.Scope; err != nil || !s.SizeLimited || !s.Since.After(start) || s.Content != messageapi.ContentPartial || !s.Sampled {
 		t.Errorf("got %+v, %v", s, err)
 	}
 }
@@ -144,7 +144,7 @@ func TestSamplingDecidesOncePerCorrelationID(t *testing.T) {
 	r.clock.add(time.Second)
 	r.exchange("skipped", func(e *trace.Exchange) { e.InheritSampling(trace.SampledOut) })
 	for cid, want := range map[string]int{"cid-9": 2, "cid-10": 0, "inherited": 1, "skipped": 0, "constant": messagesPerDecision} {
-		if got := r.list(t, api.MessageQuery{CID: cid}); len(got) != want {
+		if got := r.list(t, messageapi.MessageQuery{CID: cid}); len(got) != want {
 			t.Errorf("%s: got %d messages, want %d", cid, len(got), want)
 		}
 	}

@@ -8,14 +8,14 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // redactedDeadLetter returns the body and metadata of a dead letter with redactFields hidden.
-func redactedDeadLetter(d deadletter.Letter, message *connector.Delivery, redactFields []string) (out api.MessageContent) {
+func redactedDeadLetter(d deadletter.Letter, message *connector.Delivery, redactFields []string) (out messageapi.MessageContent) {
 	body, changed := redacted(message.Body, redactFields)
 	valid := json.Valid(message.Body)
 	switch {

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -54,7 +55,7 @@ func recordOfDeadLetter(d deadletter.Letter) *record {
 }
 
 // MessageOfLetter converts a dead letter to an entry of the message list.
-func MessageOfLetter(d deadletter.Letter) api.Message {
+func MessageOfLetter(d deadletter.Letter) messageapi.Message {
 	m := recordOfDeadLetter(d).toAPI(d.Node, d.Key)
 	m.Phases = nil // a dead letter has no timings
 	m.Orphaned = d.Orphaned && d.Record == nil
@@ -65,7 +66,7 @@ func MessageOfLetter(d deadletter.Letter) api.Message {
 }
 
 // ListedLetter is [MessageOfLetter] with the business keys.
-func ListedLetter(d deadletter.Letter) api.Message {
+func ListedLetter(d deadletter.Letter) messageapi.Message {
 	m := MessageOfLetter(d)
 	m.Keys, m.MoreKeys = listedKeys(d.Keys, "")
 	return m
@@ -73,7 +74,7 @@ func ListedLetter(d deadletter.Letter) api.Message {
 
 // deadLetterPage returns one page of the dead letters that match q. last is the position of the last
 // dead letter scanned, or nil if there are no more.
-func (l *Log) deadLetterPage(ctx context.Context, q listQuery) (rows []api.Message, last *cursor, err error) {
+func (l *Log) deadLetterPage(ctx context.Context, q listQuery) (rows []messageapi.Message, last *cursor, err error) {
 	if q.OmitLetters {
 		return nil, nil, nil
 	}
@@ -98,7 +99,7 @@ func (l *Log) deadLetterPage(ctx context.Context, q listQuery) (rows []api.Messa
 			m.Keys, m.MoreKeys = listedKeys(d.Keys, keyFilter(q.Key))
 			rows = append(rows, m)
 		}
-		if len(rows) == q.Limit || time.Since(start) > maxScanTime {
+		if len(rows) == int(q.Limit) || time.Since(start) > maxScanTime {
 			last = &at
 		}
 		return last == nil
@@ -138,19 +139,19 @@ func (l *Log) matchesNode(filter, name string) bool {
 
 // deadLetterContent returns the body of a dead letter, redacted or omitted as its channel's rules
 // require. If the channel was deleted, its rules are unknown and the content is omitted.
-func (l *Log) deadLetterContent(ctx context.Context, key string) (api.MessageContent, error) {
+func (l *Log) deadLetterContent(ctx context.Context, key string) (messageapi.MessageContent, error) {
 	d, message, err := l.cfg.DeadLetters.Get(ctx, key)
 	if odb.KindOf(err) == odb.NotFound {
-		return api.MessageContent{}, odb.Errorf(odb.NotFound, "find message", key, "%v", ErrNoDeadLetter)
+		return messageapi.MessageContent{}, odb.Errorf(odb.NotFound, "find message", key, "%v", ErrNoDeadLetter)
 	} else if err != nil {
-		return api.MessageContent{}, err
+		return messageapi.MessageContent{}, err
 	}
 	if d.Orphaned {
-		return api.MessageContent{Omitted: "its channel was deleted, so the rules for showing its content are unknown; restore the channel to read it"}, nil
+		return messageapi.MessageContent{Omitted: "its channel was deleted, so the rules for showing its content are unknown; restore the channel to read it"}, nil
 	}
 	rule := l.rules.Load().forChannel(d.Channel)
 	if rule.content == keepNone {
-		return api.MessageContent{Omitted: "the setting messages.content=none hides it"}, nil
+		return messageapi.MessageContent{Omitted: "the setting messages.content=none hides it"}, nil
 	}
 	return l.masked(d.Channel, redactedDeadLetter(d, message, rule.redact)), nil
 }
@@ -158,7 +159,7 @@ func (l *Log) deadLetterContent(ctx context.Context, key string) (api.MessageCon
 // isListedAttempt reports whether m is the row that represents its message in the message list; h is that
 // message's history. An unresolved message that has a dead letter is represented by the dead letter, unless
 // coverage shows that the ODB is unavailable.
-func isListedAttempt(m api.Message, h *history, coverage api.Coverage) bool {
+func isListedAttempt(m messageapi.Message, h *history, coverage api.Coverage) bool {
 	if isDeadLetterID(m.ID) {
 		return true
 	}
@@ -166,8 +167,8 @@ func isListedAttempt(m api.Message, h *history, coverage api.Coverage) bool {
 }
 
 // hasDeadLetter reports whether an unresolved message has become a dead letter.
-func hasDeadLetter(m api.Message, h *history) bool {
-	return m.State == api.MessageFailed && h.Attempts[h.targetIndex()].DeadLetterKey != ""
+func hasDeadLetter(m messageapi.Message, h *history) bool {
+	return m.State == messageapi.MessageFailed && h.Attempts[h.targetIndex()].DeadLetterKey != ""
 }
 
 // RecordKeyPrefix starts the identity of a rejected record.
@@ -186,9 +187,9 @@ func ParseLetterID(id string) (at time.Time, key string, ok bool) {
 }
 
 // LetterContent returns the content of a dead letter, as its channel's rules permit.
-func (l *Log) LetterContent(ctx context.Context, key string, permission content.Permission) (api.MessageContent, error) {
+func (l *Log) LetterContent(ctx context.Context, key string, permission content.Permission) (messageapi.MessageContent, error) {
 	if err := permission.Require("read message"); err != nil {
-		return api.MessageContent{}, err
+		return messageapi.MessageContent{}, err
 	}
 	return l.deadLetterContent(ctx, key)
 }

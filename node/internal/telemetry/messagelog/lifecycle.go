@@ -10,6 +10,8 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -19,7 +21,7 @@ const historyBatchSize = 200
 // histories asks all nodes for the processing attempts of the messages in rows, and returns them by message
 // identity, oldest first. It returns every attempt, and sets Matches on those that pass filter. It also fills
 // in missing identities in rows, and adds unavailable nodes to coverage.
-func (l *Log) histories(ctx context.Context, rows []api.Message, filter listQuery, coverage *api.Coverage) map[string]*history {
+func (l *Log) histories(ctx context.Context, rows []messageapi.Message, filter listQuery, coverage *api.Coverage) map[string]*history {
 	all := map[string]*history{}
 	for part := range slices.Chunk(rows, historyBatchSize) {
 		q := historyQuery{Filter: filter}
@@ -115,15 +117,15 @@ func (h *history) listedAttemptID() (id string) {
 
 // resolution returns the first successful retry or resend of the message or, if there is none, its discard. It
 // returns nil if the message is unresolved. Attempts before [history.targetIndex] are ignored.
-func (h *history) resolution() (discard *api.Resolution) {
+func (h *history) resolution() (discard *messageapi.Resolution) {
 	for _, a := range h.Attempts[h.targetIndex():] {
 		switch {
 		case a.Outcome == outcomes[outcomeDone] && a.Resend:
-			return &api.Resolution{How: api.ResolvedByResend, At: a.At, CID: a.CID}
+			return &messageapi.Resolution{How: messageapi.ResolvedByResend, At: a.At, CID: a.CID}
 		case a.Outcome == outcomes[outcomeDone]:
-			return &api.Resolution{How: api.ResolvedByRetry, At: a.At, CID: a.CID}
+			return &messageapi.Resolution{How: messageapi.ResolvedByRetry, At: a.At, CID: a.CID}
 		case a.Resolution == nil:
-		case a.Resolution.How == api.ResolvedByDiscard:
+		case a.Resolution.How == messageapi.ResolvedByDiscard:
 			discard = a.Resolution
 		default:
 			return a.Resolution
@@ -137,7 +139,7 @@ func (h *history) resolution() (discard *api.Resolution) {
 func (h *history) last() attempt { return h.Attempts[len(h.Attempts)-1] }
 
 // setLifecycle sets the state, resolution, attempt count and history of m from its attempts.
-func (h *history) setLifecycle(m *api.Message) {
+func (h *history) setLifecycle(m *messageapi.Message) {
 	m.Attempts = h.Count
 	if h.Count > 1 {
 		for _, a := range h.Attempts {
@@ -148,35 +150,35 @@ func (h *history) setLifecycle(m *api.Message) {
 	switch {
 	case m.Batch && m.Records != "": // the message of these records has the state
 	case isDeadLetterID(m.ID):
-		m.State, m.Attempts = api.MessageFailed, max(m.Attempts, m.Attempt)
+		m.State, m.Attempts = messageapi.MessageFailed, max(m.Attempts, m.Attempt)
 	case subject.Outcome == outcomes[outcomeDone]:
-		m.State = api.MessageDone
+		m.State = messageapi.MessageDone
 	case resolution != nil:
-		m.State, m.Resolved, m.Resolution = api.MessageResolved, true, resolution
+		m.State, m.Resolved, m.Resolution = messageapi.MessageResolved, true, resolution
 	case m.Transport == TransportWorkflow:
 		m.State = "" // its run has the state
 	case subject.Retrying:
-		m.State = api.MessageRetrying
+		m.State = messageapi.MessageRetrying
 	case subject.Outcome == outcomes[outcomeRefused] && RepliesToSender(m.Transport) && subject.DeadLetterKey == "",
 		m.Identity == m.ID && isSendersToRetry(m.Transport, m.Service, m.Status):
-		m.State = api.MessageRefused
+		m.State = messageapi.MessageRefused
 	case m.Resent != "" && m.Identity == m.ID:
 		m.State = "" // a resend by an earlier release: the original has the state
 	default:
-		m.State = api.MessageFailed
+		m.State = messageapi.MessageFailed
 	}
 }
 
 // applyJobRunStates corrects the state of failed job messages from the scheduler's run table. Only that
 // table records whether another attempt follows, or that an attempt succeeded on a node that is now
 // unavailable. If the table cannot be read, the ODB is added to coverage.
-func (l *Log) applyJobRunStates(ctx context.Context, rows []api.Message, coverage *api.Coverage) {
+func (l *Log) applyJobRunStates(ctx context.Context, rows []messageapi.Message, coverage *api.Coverage) {
 	ctx, cancel := context.WithTimeout(ctx, PeerTimeout)
 	defer cancel()
 	for i := range rows {
 		m := &rows[i]
 		id, isRun := strings.CutPrefix(m.Identity, jobRunKeyPrefix)
-		if !isRun || m.State != api.MessageFailed {
+		if !isRun || m.State != messageapi.MessageFailed {
 			continue
 		}
 		switch run, err := l.cfg.Runs.RunByID(ctx, id); {
@@ -186,18 +188,18 @@ func (l *Log) applyJobRunStates(ctx context.Context, rows []api.Message, coverag
 			AddMissing(coverage, ODBDisplayName)
 			return
 		case run.State.Open(), run.Undecided(): // an operator retries the run, not its message
-			m.State = api.MessageRetrying
+			m.State = messageapi.MessageRetrying
 		case run.State == odb.RunDismissed:
-			m.State, m.Resolved, m.Resolution = api.MessageResolved, true, &api.Resolution{How: api.ResolvedByDiscard}
+			m.State, m.Resolved, m.Resolution = messageapi.MessageResolved, true, &messageapi.Resolution{How: messageapi.ResolvedByDiscard}
 		case run.State == odb.RunDone:
-			m.State, m.Resolved, m.Resolution = api.MessageResolved, true, &api.Resolution{How: api.ResolvedByRetry, CID: run.CID}
+			m.State, m.Resolved, m.Resolution = messageapi.MessageResolved, true, &messageapi.Resolution{How: messageapi.ResolvedByRetry, CID: run.CID}
 		}
 	}
 }
 
 // setLifecycles sets the state, resolution, history and cause of each row from its attempts on all
 // nodes. It returns the histories, keyed by message identity.
-func (l *Log) setLifecycles(ctx context.Context, rows []api.Message, filter listQuery, coverage *api.Coverage) map[string]*history {
+func (l *Log) setLifecycles(ctx context.Context, rows []messageapi.Message, filter listQuery, coverage *api.Coverage) map[string]*history {
 	all := l.histories(ctx, rows, filter, coverage)
 	for i := range rows {
 		all[rows[i].Identity].setLifecycle(&rows[i])
@@ -206,7 +208,7 @@ func (l *Log) setLifecycles(ctx context.Context, rows []api.Message, filter list
 	l.applyJobRunStates(ctx, rows, coverage)
 	for i, m := range rows {
 		switch {
-		case m.State != api.MessageFailed:
+		case m.State != messageapi.MessageFailed:
 		case isDeadLetterID(m.ID): // a resend updates the dead letter itself
 			rows[i].Cause = groupIDOfMessage(m).String()
 		default:
@@ -218,21 +220,21 @@ func (l *Log) setLifecycles(ctx context.Context, rows []api.Message, filter list
 
 // isRetriedBySender reports whether m was rejected to its caller, or was left in a device's buffer. The buffer
 // can deliver it under another identity, after a rename or in another batch.
-func isRetriedBySender(m api.Message) bool {
-	return m.Outcome == outcomes[outcomeRefused] && m.State == api.MessageRefused || m.State == api.MessageRetrying && readings.Buffered(m.Transport)
+func isRetriedBySender(m messageapi.Message) bool {
+	return m.Outcome == outcomes[outcomeRefused] && m.State == messageapi.MessageRefused || m.State == messageapi.MessageRetrying && readings.Buffered(m.Transport)
 }
 
 // isSettled reports whether a resend by query has nothing to do or to report for m, whose history is h. It reports
 // a result that is stored under its idempotency key, and why it skips a batch or the step of a workflow.
-func isSettled(m api.Message, h *history) bool {
+func isSettled(m messageapi.Message, h *history) bool {
 	return m.Resolved && h.Attempts[h.targetIndex()].KeyUnused && !m.Batch && m.Transport != TransportWorkflow
 }
 
 // messages returns a page with one row per message. It reads pages of attempts until the page is
 // full or [maxScanTime] has passed.
-func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
+func (l *Log) messages(ctx context.Context, q listQuery) (messageapi.Messages, error) {
 	if err := cmp.Or(CheckGroupID(q.Cause), keyFilter(q.Key).check()); err != nil {
-		return api.Messages{}, err
+		return messageapi.Messages{}, err
 	}
 	if strings.Contains(q.Channel, ",") {
 		q.Channel, q.Channels = "", strings.Split(q.Channel, ",")
@@ -241,18 +243,18 @@ func (l *Log) messages(ctx context.Context, q listQuery) (api.Messages, error) {
 	if q.Unresolved && len(q.Outcome) == 0 {
 		q.Outcome = []string{outcomes[outcomeFailed], outcomes[outcomeRefused]}
 	}
-	want, start := cmp.Or(q.Limit, 100), time.Now()
-	out := api.Messages{Items: []api.Message{}}
-	for q.Limit = want; ; q.Limit = historyBatchSize {
+	want, start := cmp.Or(int(q.Limit), 100), time.Now()
+	out := messageapi.Messages{Items: []messageapi.Message{}}
+	for q.Limit = wire.Limit(want); ; q.Limit = historyBatchSize {
 		part, err := l.mergePages(ctx, q)
 		if err != nil {
-			return api.Messages{}, err
+			return messageapi.Messages{}, err
 		}
 		AddMissing(&part.Coverage, out.Coverage.Missing...)
 		out.Next, out.Coverage = part.Next, part.Coverage
 		all := l.setLifecycles(ctx, part.Items, q, &out.Coverage)
 		for _, m := range part.Items {
-			if !isListedAttempt(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != api.MessageFailed {
+			if !isListedAttempt(m, all[m.Identity], out.Coverage) || q.Unresolved && m.State != messageapi.MessageFailed {
 				continue
 			}
 			if q.Cause != "" && m.Cause != q.Cause { // a later attempt has failed differently

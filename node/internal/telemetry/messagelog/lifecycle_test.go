@@ -14,18 +14,18 @@ import (
 	"github.com/ncruces/go-sqlite3"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 var (
-	onlyUnresolved = api.MessageQuery{Unresolved: true}
-	onlyFailed     = api.MessageQuery{Outcome: []string{"failed"}}
+	onlyUnresolved = messageapi.MessageQuery{Unresolved: true}
+	onlyFailed     = messageapi.MessageQuery{Outcome: []string{"failed"}}
 )
 
 // expect compares the rows of a query, each as "cid outcome state attempts [resolution]".
-func (r *rig) expect(t *testing.T, q api.MessageQuery, want ...string) {
+func (r *rig) expect(t *testing.T, q messageapi.MessageQuery, want ...string) {
 	t.Helper()
 	var got []string
 	for _, m := range r.list(t, q) {
@@ -89,7 +89,7 @@ func TestFileWithoutAttemptIndex(t *testing.T) {
 	node.Mux = http.NewServeMux()
 	r = newRig(t, node, dir, snap)
 	r.waitFlushed(t)
-	r.expect(t, api.MessageQuery{Unresolved: true, Limit: 1}, "c failed failed 2")
+	r.expect(t, messageapi.MessageQuery{Unresolved: true, Limit: 1}, "c failed failed 2")
 	r.record(t, "d", fileAttempt(1, false), func(e *trace.Exchange) { e.Redelivered = true })
 	r.expect(t, onlyFailed, "c failed resolved 3 retried")
 	if _, err := os.Stat(filepath.Join(dir, quarantineName)); err == nil {

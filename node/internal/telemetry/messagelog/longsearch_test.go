@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // slowCipher uses up the time of a page in its first decryption.
@@ -47,14 +47,14 @@ func TestSearchReturnsItsMatchesWhenTimeRunsOut(t *testing.T) {
 	t.Parallel()
 	r, cids := rigWithMessages(t)
 	r.cfg.Cipher = &slowCipher{Cipher: r.cfg.Cipher}
-	page, err := r.List(t.Context(), api.MessageQuery{Search: "ada"}, reader)
+	page, err := r.List(t.Context(), messageapi.MessageQuery{Search: "ada"}, reader)
 	if err != nil || len(page.Items) != 1 || page.Next == "" || len(page.Coverage.Missing) > 0 {
 		t.Fatalf("got %+v, %v; want the newest message and a position", page, err)
 	}
 	if age := page.Items[0].At.Sub(page.Reached); age < 0 || age > 2*time.Second {
 		t.Errorf("the search has reached %s, want a time just before %s", page.Reached, page.Items[0].At)
 	}
-	if rest := r.list(t, api.MessageQuery{Search: "ada", After: page.Next}); len(rest) != len(cids)-1 {
+	if rest := r.list(t, messageapi.MessageQuery{Search: "ada", After: page.Next}); len(rest) != len(cids)-1 {
 		t.Errorf("the next pages have %d messages, want %d", len(rest), len(cids)-1)
 	}
 }
@@ -63,7 +63,7 @@ func TestPagesWithoutTimeMissNothing(t *testing.T) {
 	t.Parallel()
 	r, want := rigWithMessages(t)
 	for _, oldest := range []bool{true, false} {
-		q := listQuery{MessageQuery: api.MessageQuery{Limit: 100}, Oldest: oldest, From: 1, To: math.MaxInt64, stopAt: time.Unix(1, 0)}
+		q := listQuery{MessageQuery: messageapi.MessageQuery{Limit: 100}, Oldest: oldest, From: 1, To: math.MaxInt64, stopAt: time.Unix(1, 0)}
 		var got []string
 		for pages := 0; ; pages++ {
 			more, at, err := r.store.list(t.Context(), q, &matcher{}, func(found *record) { got = append(got, found.cid) })

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // Failed and slow messages are stored with their input; the rules decide for the rest.
@@ -40,7 +40,7 @@ func TestStoredMessages(t *testing.T) {
 			r.exchange("missing", func(e *trace.Exchange) { e.Status = 404 })
 			r.waitFlushed(t)
 			var got []string
-			for _, m := range r.list(t, api.MessageQuery{}) {
+			for _, m := range r.list(t, messageapi.MessageQuery{}) {
 				one := m.CID
 				if m.Input {
 					one += "*"
@@ -63,7 +63,7 @@ func TestFailureIsFoundImmediately(t *testing.T) {
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`))
 	for _, cid := range []string{"failed-1", "failed-2", "failed-3"} {
 		r.exchange(cid, fail)
-		if found := r.list(t, api.MessageQuery{CID: cid}); len(found) != 1 {
+		if found := r.list(t, messageapi.MessageQuery{CID: cid}); len(found) != 1 {
 			t.Fatalf("%d messages are found of %s, not one", len(found), cid)
 		}
 	}

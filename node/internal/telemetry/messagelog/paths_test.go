@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // The directories are siblings, so as patterns, some would match esb1.
@@ -31,7 +31,7 @@ func TestAnyDirectoryName(t *testing.T) {
 		r.stop()
 		r = newRig(t, peertest.New(t, "one")[0], dir, snap)
 		<-r.opened
-		if got := r.list(t, api.MessageQuery{}); len(got) != 1 || got[0].CID != name {
+		if got := r.list(t, messageapi.MessageQuery{}); len(got) != 1 || got[0].CID != name {
 			t.Errorf("after a restart, %s has %+v; want only its own message", name, got)
 		}
 		r.stop()

@@ -4,9 +4,9 @@ import (
 	"context"
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/storage/purge"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -18,7 +18,7 @@ type Purges interface {
 
 // applyPurges resolves the retrying messages whose backlog was purged after their last delivery had started. A
 // message that has survived a purge is delivered again, and is then retrying as before.
-func (l *Log) applyPurges(ctx context.Context, rows []api.Message, histories map[string]*history) {
+func (l *Log) applyPurges(ctx context.Context, rows []messageapi.Message, histories map[string]*history) {
 	if l.cfg.Purges == nil {
 		return
 	}
@@ -27,7 +27,7 @@ func (l *Log) applyPurges(ctx context.Context, rows []api.Message, histories map
 	byChannel := map[string][]purge.Purge{}
 	for i := range rows {
 		m := &rows[i]
-		if m.State != api.MessageRetrying || !mayBeQueued(m.Transport) {
+		if m.State != messageapi.MessageRetrying || !mayBeQueued(m.Transport) {
 			continue
 		}
 		h := histories[m.Identity]
@@ -46,8 +46,8 @@ func (l *Log) applyPurges(ctx context.Context, rows []api.Message, histories map
 			byChannel[id] = purges
 		}
 		if next := slices.IndexFunc(purges, func(p purge.Purge) bool { return p.At.After(delivery.At) }); next >= 0 {
-			m.State, m.Resolved = api.MessageResolved, true
-			m.Resolution = &api.Resolution{How: base.ResolvedByPurge, At: purges[next].At, By: purges[next].By}
+			m.State, m.Resolved = messageapi.MessageResolved, true
+			m.Resolution = &messageapi.Resolution{How: base.ResolvedByPurge, At: purges[next].At, By: purges[next].By}
 		}
 	}
 }

@@ -7,11 +7,11 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/internal/storage/purge"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -45,7 +45,7 @@ func TestPurgeResolvesRetryingMessages(t *testing.T) {
 	one.record(t, "purged", queuedAttempt("channel-0", "1"))
 	one.record(t, "other channel", queuedAttempt("channel-1", "1"))
 	one.record(t, "first use of the ID", queuedAttempt("channel-0", "2"))
-	two.expect(t, api.MessageQuery{CID: "purged"}, "purged failed retrying 1")
+	two.expect(t, messageapi.MessageQuery{CID: "purged"}, "purged failed retrying 1")
 	purgeAs("ann")
 	one.record(t, "published again", queuedAttempt("channel-0", "2"))
 	want := []string{"published again failed retrying 2", "other channel failed retrying 1", "purged failed resolved 1 purged"}

@@ -9,10 +9,10 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb/textlimit"
 )
@@ -92,7 +92,7 @@ type summary struct {
 
 	Keys        string `json:"k,omitempty"`  // the business keys, encrypted by a [keySecret]
 	DroppedKeys int    `json:"kd,omitempty"` // number of keys that exceeded a limit
-	Records     string `json:"rc,omitempty"` // see [api.Message.Records]
+	Records     string `json:"rc,omitempty"` // see [messageapi.Message.Records]
 	Run         string `json:"rn,omitempty"` // that has read those records
 
 	Request service.Identity `json:"rq,omitzero"` // for a resend; see [record.captureIdentity]
@@ -220,9 +220,9 @@ func (r *record) size() int64 {
 
 // toAPI converts a record to its API form. node is the name of the node that stores it, and tag is that
 // node's [nodeTag].
-func (r *record) toAPI(node, tag string) api.Message {
+func (r *record) toAPI(node, tag string) messageapi.Message {
 	s := &r.summary
-	m := api.Message{
+	m := messageapi.Message{
 		ID: formatID(r.id, tag), CID: r.cid, At: r.at.UTC(), Node: node, Transport: s.Transport, Channel: s.Channel, Service: s.Service, Version: s.Version,
 		Source: s.Source, Attempt: s.Attempt, Outcome: outcomes[r.outcome], Status: s.Status, TookMS: millis(s.Took), Slow: r.slow, Code: s.Code, Error: s.Error, Place: s.Location,
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
@@ -235,7 +235,7 @@ func (r *record) toAPI(node, tag string) api.Message {
 		m.Identity = s.Records + ":" + s.Run
 	}
 	if s.Retrying {
-		m.State = api.MessageRetrying
+		m.State = messageapi.MessageRetrying
 	}
 	return m
 }
@@ -252,7 +252,7 @@ func (r *record) identity() string {
 func millis(us int64) float64 { return float64(us) / 1000 }
 
 // phases returns the time spent per span kind and name. A span's time excludes that of its children.
-func phases(spans []storedSpan) []api.Phase {
+func phases(spans []storedSpan) []messageapi.Phase {
 	selfTime := make([]int64, len(spans))
 	for i, s := range spans {
 		selfTime[i] += s.Took
@@ -260,7 +260,7 @@ func phases(spans []storedSpan) []api.Phase {
 			selfTime[s.Parent] -= s.Took
 		}
 	}
-	var out []api.Phase
+	var out []messageapi.Phase
 	at := map[[2]string]int{}
 	for i, s := range spans {
 		key := [2]string{s.Kind, s.Name}
@@ -268,7 +268,7 @@ func phases(spans []storedSpan) []api.Phase {
 		if !known {
 			index = len(out)
 			at[key] = index
-			out = append(out, api.Phase{Kind: s.Kind, Name: s.Name})
+			out = append(out, messageapi.Phase{Kind: s.Kind, Name: s.Name})
 		}
 		out[index].TookMS += millis(max(0, selfTime[i]))
 	}
@@ -276,18 +276,18 @@ func phases(spans []storedSpan) []api.Phase {
 }
 
 // spans returns the message's root span and all its descendants.
-func (r *record) spans(node, tag string) []api.Span {
+func (r *record) spans(node, tag string) []messageapi.Span {
 	s, id := &r.summary, formatID(r.id, tag)
 	name := cmp.Or(s.Source, s.Channel, s.Transport)
 	if s.Path != "" {
 		name = s.Method + " " + s.Path
 	}
-	out := []api.Span{{
+	out := []messageapi.Span{{
 		ID: s.Trace, Parent: s.Caller, Message: id, Node: node, Kind: "message", Name: name, Start: r.at.UTC(), TookMS: millis(s.Took),
 		Code: s.Code, Error: s.Error, Place: s.Location,
 	}}
 	for i, e := range s.Spans {
-		out = append(out, api.Span{
+		out = append(out, messageapi.Span{
 			ID: spanID(s.Trace, i), Parent: spanID(s.Trace, e.Parent), Message: id, Node: node, Kind: e.Kind, Name: e.Name, Operation: e.Operation, Target: e.Target, Result: e.Result, Version: e.Version,
 			Start: r.at.Add(time.Duration(e.Start) * time.Microsecond).UTC(), TookMS: millis(e.Took), Code: e.Code, Error: e.Error, Place: e.Location, Template: e.Template,
 		})

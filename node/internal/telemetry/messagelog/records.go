@@ -7,13 +7,13 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
-// The values of [api.Message.Records].
+// The values of [messageapi.Message.Records].
 const (
 	RecordsWritten     = "written"
 	RecordsSkipped     = "skipped"
@@ -54,9 +54,9 @@ func (l *Log) AddRecords(from Origin, what, reason string, keys []trace.Key) {
 
 // withoutRepeatedRecords retains the first of the entries that a run's attempts have added for a key. Each
 // attempt adds all records, because the log of an earlier one may be lost, but writes none twice.
-func withoutRepeatedRecords(messages []api.Message) []api.Message {
+func withoutRepeatedRecords(messages []messageapi.Message) []messageapi.Message {
 	seen := map[string]bool{}
-	return slices.DeleteFunc(messages, func(m api.Message) bool {
+	return slices.DeleteFunc(messages, func(m messageapi.Message) bool {
 		repeated := m.Batch && m.Records != "" && seen[m.Identity]
 		seen[m.Identity] = true
 		return repeated
@@ -109,7 +109,7 @@ func (l *Log) MayShow(channel string, content []byte) bool {
 
 // addUnsearchedFiles adds the files and channels with records that no service has received, and that therefore
 // have no keys.
-func (l *Log) addUnsearchedFiles(ctx context.Context, q listQuery, scope *api.SearchScope) {
+func (l *Log) addUnsearchedFiles(ctx context.Context, q listQuery, scope *messageapi.SearchScope) {
 	const maxFiles = 20
 	rules := l.rules.Load()
 	if rules == nil {
@@ -128,7 +128,7 @@ func (l *Log) addUnsearchedFiles(ctx context.Context, q listQuery, scope *api.Se
 	if len(channels) == 0 {
 		return
 	}
-	found, err := l.messages(ctx, listQuery{MessageQuery: api.MessageQuery{Transport: TransportFile, Unresolved: true, Limit: maxFiles}, Channels: channels, OmitLetters: true})
+	found, err := l.messages(ctx, listQuery{MessageQuery: messageapi.MessageQuery{Transport: TransportFile, Unresolved: true, Limit: maxFiles}, Channels: channels, OmitLetters: true})
 	if err != nil {
 		l.cfg.Log.DebugContext(ctx, "cannot list the failed files", "error", err)
 	}

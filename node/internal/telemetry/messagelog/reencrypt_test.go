@@ -6,11 +6,11 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // rotate gives the node a new primary key, and returns its key ring and the ID of the previous key.
@@ -51,7 +51,7 @@ func TestReencryptionCoversAllSegments(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	all := r.list(t, api.MessageQuery{})
+	all := r.list(t, messageapi.MessageQuery{})
 	if len(all) != failures+1 {
 		t.Fatalf("got %d messages, want %d", len(all), failures+1)
 	}

@@ -12,11 +12,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -130,9 +130,9 @@ func (r *rig) waitFlushed(t testing.TB) {
 }
 
 // list returns the messages that a query selects, over all pages.
-func (r *rig) list(t testing.TB, q api.MessageQuery) []api.Message {
+func (r *rig) list(t testing.TB, q messageapi.MessageQuery) []messageapi.Message {
 	t.Helper()
-	var all []api.Message
+	var all []messageapi.Message
 	for {
 		page, err := r.List(t.Context(), q, reader)
 		if err != nil {

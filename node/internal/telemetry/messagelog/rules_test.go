@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // A message that ends after its channel was renamed or deleted is stored by that channel's rules.
@@ -17,7 +17,7 @@ func TestRulesOutliveTheirChannel(t *testing.T) {
 	wantStored := func(cid string, redacted bool) {
 		t.Helper()
 		r.exchange(cid, func(e *trace.Exchange) { e.Track(trace.Key{Name: "cid", Value: cid}) })
-		found := r.list(t, api.MessageQuery{Key: cid})
+		found := r.list(t, messageapi.MessageQuery{Key: cid})
 		if len(found) != 1 {
 			t.Fatalf("%s: got %d messages, want 1", cid, len(found))
 		}

@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb/atomicfile"
 )
 
@@ -41,8 +41,8 @@ type scopeQuery struct {
 }
 
 // localScope returns the fields of a search's scope that depend on this node's storage.
-func (l *Log) localScope(ctx context.Context, q scopeQuery) (api.SearchScope, error) {
-	scope := api.SearchScope{Lost: l.lost.Load()}
+func (l *Log) localScope(ctx context.Context, q scopeQuery) (messageapi.SearchScope, error) {
+	scope := messageapi.SearchScope{Lost: l.lost.Load()}
 	if id := l.store.evictedID.Load(); id > 0 {
 		scope.Since, scope.SizeLimited = timeOfID(id), true
 	}
@@ -69,8 +69,8 @@ func (l *Log) localScope(ctx context.Context, q scopeQuery) (api.SearchScope, er
 }
 
 // scopeOf returns what the search q cannot cover on the nodes that respond.
-func (l *Log) scopeOf(ctx context.Context, q listQuery) api.SearchScope {
-	var scope api.SearchScope
+func (l *Log) scopeOf(ctx context.Context, q listQuery) messageapi.SearchScope {
+	var scope messageapi.SearchScope
 	if r := l.rules.Load(); r != nil {
 		scope = r.scopeOf(q)
 		scope.Since = l.cfg.Now().Add(-r.retention.maxAge).UTC()
@@ -89,7 +89,7 @@ func (l *Log) scopeOf(ctx context.Context, q listQuery) api.SearchScope {
 }
 
 // scopeOf returns the fields of a search's scope that follow from the configuration.
-func (r *rules) scopeOf(q listQuery) (scope api.SearchScope) {
+func (r *rules) scopeOf(q listQuery) (scope messageapi.SearchScope) {
 	names, searched := slices.Sorted(maps.Keys(r.channels)), []*rule{r.fallback}
 	if q.Channel != "" {
 		names, searched = strings.Split(q.Channel, ","), nil
@@ -110,13 +110,13 @@ func (r *rules) scopeOf(q listQuery) (scope api.SearchScope) {
 	scope.Sampled = q.Key == "" && slices.ContainsFunc(searched, func(r *rule) bool { return r.keep != keepAll })
 	switch {
 	case !q.Content:
-		scope.Content = api.ContentDenied
+		scope.Content = messageapi.ContentDenied
 	case !slices.ContainsFunc(searched, func(r *rule) bool { return r.content != keepAll }):
-		scope.Content = api.ContentAll
+		scope.Content = messageapi.ContentAll
 	case !slices.ContainsFunc(searched, func(r *rule) bool { return r.content != keepNone }):
-		scope.Content = api.ContentNone
+		scope.Content = messageapi.ContentNone
 	default:
-		scope.Content = api.ContentPartial
+		scope.Content = messageapi.ContentPartial
 	}
 	return scope
 }

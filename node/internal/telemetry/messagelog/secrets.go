@@ -4,8 +4,8 @@ import (
 	"encoding/json"
 	"errors"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // errHasSecret rejects a trial, whose code could reveal its input by returning it.
@@ -13,8 +13,8 @@ var errHasSecret = errors.New("it contains a secret, which undeployed code must 
 
 // masked hides secrets in content for display, and adds the HL7 view. Inputs are stored intact, so that they
 // can be resent.
-func (l *Log) masked(channel string, m api.MessageContent) api.MessageContent {
-	for _, c := range []*api.Content{m.Input, m.Output, m.Metadata, m.Original, m.Corrected} {
+func (l *Log) masked(channel string, m messageapi.MessageContent) messageapi.MessageContent {
+	for _, c := range []*messageapi.Content{m.Input, m.Output, m.Metadata, m.Original, m.Corrected} {
 		if c == nil {
 			continue
 		}

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,22 +20,22 @@ const (
 
 // Timeline returns every stored attempt and resend of the messages with a business key, and their outgoing
 // calls. key is VALUE or NAME=VALUE.
-func (l *Log) Timeline(ctx context.Context, key string) (api.Timeline, error) {
+func (l *Log) Timeline(ctx context.Context, key string) (messageapi.Timeline, error) {
 	if key == "" {
-		return api.Timeline{}, odb.Errorf(odb.Invalid, "search messages", "", "key is required; pass VALUE or NAME=VALUE, such as order=4711")
+		return messageapi.Timeline{}, odb.Errorf(odb.Invalid, "search messages", "", "key is required; pass VALUE or NAME=VALUE, such as order=4711")
 	}
 	if err := keyFilter(key).check(); err != nil {
-		return api.Timeline{}, err
+		return messageapi.Timeline{}, err
 	}
-	q := listQuery{MessageQuery: api.MessageQuery{Key: key, Limit: maxTimelineMessages}}
+	q := listQuery{MessageQuery: messageapi.MessageQuery{Key: key, Limit: maxTimelineMessages}}
 	replies, coverage := queryAllNodes(ctx, l, "/messages/timeline", q, l.localTimeline)
-	out := api.Timeline{Key: key, Messages: []api.Message{}, Calls: []api.Span{}, Coverage: coverage, Scope: l.scopeOf(ctx, q)}
+	out := messageapi.Timeline{Key: key, Messages: []messageapi.Message{}, Calls: []messageapi.Span{}, Coverage: coverage, Scope: l.scopeOf(ctx, q)}
 	for _, r := range replies {
 		out.Messages, out.Calls = append(out.Messages, r.Answer.Messages...), append(out.Calls, r.Answer.Calls...)
 		out.More = out.More || r.Answer.More
 	}
 	l.addDeadLetters(ctx, q, &out)
-	slices.SortFunc(out.Messages, func(a, b api.Message) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.ID, b.ID)) })
+	slices.SortFunc(out.Messages, func(a, b messageapi.Message) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.ID, b.ID)) })
 	out.Messages = withoutRepeatedRecords(out.Messages)
 	if excess := len(out.Messages) - maxTimelineMessages; excess > 0 {
 		omitted := map[string]bool{}
@@ -43,16 +43,16 @@ func (l *Log) Timeline(ctx context.Context, key string) (api.Timeline, error) {
 			omitted[m.ID] = true
 		}
 		out.Messages, out.More = out.Messages[excess:], true
-		out.Calls = slices.DeleteFunc(out.Calls, func(s api.Span) bool { return omitted[s.Message] })
+		out.Calls = slices.DeleteFunc(out.Calls, func(s messageapi.Span) bool { return omitted[s.Message] })
 	}
-	slices.SortStableFunc(out.Calls, func(a, b api.Span) int { return a.Start.Compare(b.Start) })
+	slices.SortStableFunc(out.Calls, func(a, b messageapi.Span) int { return a.Start.Compare(b.Start) })
 	l.setLifecycles(ctx, out.Messages, listQuery{}, &out.Coverage)
-	l.AddGone(ctx, api.MessageQuery{}, &out.Coverage)
+	l.AddGone(ctx, messageapi.MessageQuery{}, &out.Coverage)
 	return out, nil
 }
 
 // addDeadLetters adds the dead letters that match q to a timeline, unless it has their last attempt.
-func (l *Log) addDeadLetters(ctx context.Context, q listQuery, to *api.Timeline) {
+func (l *Log) addDeadLetters(ctx context.Context, q listQuery, to *messageapi.Timeline) {
 	if l.cfg.DeadLetters == nil {
 		return
 	}
@@ -61,18 +61,18 @@ func (l *Log) addDeadLetters(ctx context.Context, q listQuery, to *api.Timeline)
 		AddMissing(&to.Coverage, ODBDisplayName)
 	}
 	to.More = to.More || last != nil
-	to.Messages = append(to.Messages, slices.DeleteFunc(letters, func(letter api.Message) bool {
-		return slices.ContainsFunc(to.Messages, func(m api.Message) bool { return m.DeadLetter == letter.DeadLetter })
+	to.Messages = append(to.Messages, slices.DeleteFunc(letters, func(letter messageapi.Message) bool {
+		return slices.ContainsFunc(to.Messages, func(m messageapi.Message) bool { return m.DeadLetter == letter.DeadLetter })
 	})...)
 }
 
 // localTimeline returns this node's part of a timeline.
-func (l *Log) localTimeline(ctx context.Context, q listQuery) (out api.Timeline, err error) {
+func (l *Log) localTimeline(ctx context.Context, q listQuery) (out messageapi.Timeline, err error) {
 	l.awaitFlush(ctx)
 	l.setIDRange(&q)
 	q.stopAt = time.Now().Add(maxScanTime)
 	more, _, err := l.store.list(ctx, q, l.newMatcher(q), func(r *record) {
-		calls := slices.DeleteFunc(r.spans(l.cfg.Node, l.tag), func(s api.Span) bool { return s.Kind != string(trace.Outgoing) })
+		calls := slices.DeleteFunc(r.spans(l.cfg.Node, l.tag), func(s messageapi.Span) bool { return s.Kind != string(trace.Outgoing) })
 		out.Messages = append(out.Messages, l.messageOf(r, keyFilter(q.Key)))
 		out.Calls, out.More = append(out.Calls, calls[:min(len(calls), maxCallsPerMessage)]...), out.More || len(calls) > maxCallsPerMessage
 	})

@@ -6,28 +6,28 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // Trace returns the messages and spans that all nodes stored for a correlation ID.
-func (l *Log) Trace(ctx context.Context, cid string) (api.Trace, error) {
-	replies, coverage := queryAllNodes(ctx, l, "/messages/trace", api.MessageQuery{CID: cid}, l.localTrace)
-	out := api.Trace{CID: cid, Messages: []api.Message{}, Spans: []api.Span{}, Coverage: coverage}
+func (l *Log) Trace(ctx context.Context, cid string) (messageapi.Trace, error) {
+	replies, coverage := queryAllNodes(ctx, l, "/messages/trace", messageapi.MessageQuery{CID: cid}, l.localTrace)
+	out := messageapi.Trace{CID: cid, Messages: []messageapi.Message{}, Spans: []messageapi.Span{}, Coverage: coverage}
 	for _, r := range replies {
 		out.Messages = append(out.Messages, r.Answer.Messages...)
 		out.Spans = append(out.Spans, r.Answer.Spans...)
 		out.Missing += r.Answer.Missing
 	}
 	if l.cfg.DeadLetters != nil && cid != "" { // a dead letter outlives its trace
-		rows, _, _ := l.deadLetterPage(ctx, listQuery{MessageQuery: api.MessageQuery{CID: cid, Limit: maxTraceMessages}})
-		out.Messages = append(out.Messages, slices.DeleteFunc(rows, func(letter api.Message) bool {
-			return slices.ContainsFunc(out.Messages, func(m api.Message) bool { return m.DeadLetter == letter.DeadLetter })
+		rows, _, _ := l.deadLetterPage(ctx, listQuery{MessageQuery: messageapi.MessageQuery{CID: cid, Limit: maxTraceMessages}})
+		out.Messages = append(out.Messages, slices.DeleteFunc(rows, func(letter messageapi.Message) bool {
+			return slices.ContainsFunc(out.Messages, func(m messageapi.Message) bool { return m.DeadLetter == letter.DeadLetter })
 		})...)
 	}
 	l.setLifecycles(ctx, out.Messages, listQuery{}, &out.Coverage)
-	l.AddGone(ctx, api.MessageQuery{}, &out.Coverage)
-	slices.SortStableFunc(out.Messages, func(a, b api.Message) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.ID, b.ID)) })
-	slices.SortStableFunc(out.Spans, func(a, b api.Span) int { return a.Start.Compare(b.Start) })
+	l.AddGone(ctx, messageapi.MessageQuery{}, &out.Coverage)
+	slices.SortStableFunc(out.Messages, func(a, b messageapi.Message) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.ID, b.ID)) })
+	slices.SortStableFunc(out.Spans, func(a, b messageapi.Span) int { return a.Start.Compare(b.Start) })
 	present := map[string]bool{}
 	for i := range out.Spans {
 		s := &out.Spans[i]

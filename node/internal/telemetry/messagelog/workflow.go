@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb/shellword"
 )
 
@@ -51,18 +52,18 @@ func (r *rules) forRun(startedBy string) *rule {
 
 // ContentRule returns the rule for a run that a channel or job starts now. The run retains it, because it
 // stores what the message log would have omitted.
-func (l *Log) ContentRule(startedBy string) api.ContentRule {
+func (l *Log) ContentRule(startedBy string) workflowapi.ContentRule {
 	r := l.rules.Load()
 	if r == nil {
-		return api.ContentRule{Hidden: true}
+		return workflowapi.ContentRule{Hidden: true}
 	}
 	rule := r.forRun(startedBy)
-	return api.ContentRule{Redact: rule.redact, Hidden: rule.content == keepNone}
+	return workflowapi.ContentRule{Redact: rule.redact, Hidden: rule.content == keepNone}
 }
 
 // RedactRun applies its original and the current rules to a run in place, and masks secrets. It removes inputs, results
 // and error details unless the permission and the rules allow them.
-func (l *Log) RedactRun(d *api.WorkflowRunDetail, permission content.Permission) {
+func (l *Log) RedactRun(d *workflowapi.WorkflowRunDetail, permission content.Permission) {
 	v := runRedactor{secrets: l.cfg.Secrets}
 	if r := l.rules.Load(); r == nil {
 		d.Withheld = "this node has not loaded its configuration yet"
@@ -84,7 +85,7 @@ func (l *Log) RedactRun(d *api.WorkflowRunDetail, permission content.Permission)
 	}
 	d.Input, d.Result, d.Error = v.value(d.Input, v.fields), v.value(d.Result, v.fields), v.failure(d.Error)
 	d.Ask = v.text(d.Ask)
-	for _, events := range [][]api.WorkflowEvent{d.Pending, d.Events} {
+	for _, events := range [][]workflowapi.WorkflowEvent{d.Pending, d.Events} {
 		for i := range events {
 			v.event(&events[i])
 		}
@@ -102,7 +103,7 @@ type runRedactor struct {
 	changed      bool
 }
 
-func (v *runRedactor) event(e *api.WorkflowEvent) {
+func (v *runRedactor) event(e *workflowapi.WorkflowEvent) {
 	if e == nil {
 		return
 	}
@@ -123,11 +124,11 @@ func (v *runRedactor) text(s string) string {
 }
 
 // failure treats the details as content, and the message like that of a failed message.
-func (v *runRedactor) failure(e *api.WorkflowError) *api.WorkflowError {
+func (v *runRedactor) failure(e *workflowapi.WorkflowError) *workflowapi.WorkflowError {
 	if e == nil {
 		return nil
 	}
-	return &api.WorkflowError{Code: v.secrets.Mask(e.Code), Message: v.secrets.Mask(e.Message), Status: e.Status, Details: v.value(e.Details, v.fields)}
+	return &workflowapi.WorkflowError{Code: v.secrets.Mask(e.Code), Message: v.secrets.Mask(e.Message), Status: e.Status, Details: v.value(e.Details, v.fields)}
 }
 
 func (v *runRedactor) value(raw json.RawMessage, fields []string) json.RawMessage {

@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/redact"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -24,7 +25,7 @@ func TestRunFollowsTheRulesOfItsOrigin(t *testing.T) {
 	l.Apply(t.Context(), snap)
 	for origin, want := range map[string]string{"in": `{}{}"•••"`, "nightly": `{"iban":1}{}"•••"`, "": `{"iban":1}{}"•••"`, "deleted": ""} {
 		value := []byte(`{"iban":1,"pin":2}`)
-		d := api.WorkflowRunDetail{Requested: &api.WorkflowEvent{Input: value}, Events: []api.WorkflowEvent{{Kind: "signal", Input: value}}, Result: []byte("[123456]")}
+		d := workflowapi.WorkflowRunDetail{Requested: &workflowapi.WorkflowEvent{Input: value}, Events: []workflowapi.WorkflowEvent{{Kind: "signal", Input: value}}, Result: []byte("[123456]")}
 		d.Channel, d.Problem, d.Keys = origin, "123456", []api.BusinessKey{{Name: "pin", Value: "2"}}
 		l.RedactRun(&d, reader)
 		if got := string(d.Requested.Input) + string(d.Events[0].Input) + string(d.Result); got != want || d.Problem != redact.Hidden || len(d.Keys) > 0 {

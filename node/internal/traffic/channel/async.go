@@ -5,10 +5,10 @@ import (
 	"encoding/json"
 	"net/http"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -16,7 +16,7 @@ import (
 type Backlog interface {
 	// DeferDelivery queues the call, and returns once it is durable. It ignores a call whose key the channel has
 	// accepted, or rejects it if the digests differ. Its error is a [*service.Error].
-	DeferDelivery(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, key topics.DeliveryKey) (api.Published, error)
+	DeferDelivery(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, key topics.DeliveryKey) (topicapi.Published, error)
 	// HasDelivery reports whether DeferDelivery would ignore id.
 	HasDelivery(ctx context.Context, channelID, id string) (bool, error)
 }

@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/problem"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -97,7 +97,7 @@ func (x *exchange) skipDelivery(ctx context.Context, duplicate bool, err error) 
 
 func (x *exchange) acknowledgeDuplicate(ctx context.Context) {
 	x.capture = nil
-	out, _ := json.Marshal(api.Published{ID: x.delivery.Key, Duplicate: true}) // a string and a boolean
+	out, _ := json.Marshal(topicapi.Published{ID: x.delivery.Key, Duplicate: true}) // a string and a boolean
 	if x.noted != nil {
 		x.noted.Output = out
 	}

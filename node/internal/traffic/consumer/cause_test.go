@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -35,7 +35,7 @@ func TestODBCauseIsIndependentOfWording(t *testing.T) {
 
 func TestSummaryRecognizesTheStandbyReason(t *testing.T) {
 	reason := (&channelRunner{m: &Manager{}}).standbyReason("b")
-	got := Summarize([]api.ChannelStatus{{State: api.ChannelStandby, Reason: reason}})[0].Reason
+	got := Summarize([]channelapi.ChannelStatus{{State: channelapi.ChannelStandby, Reason: reason}})[0].Reason
 	if !strings.HasPrefix(got, "node b should consume") {
 		t.Errorf("%q is summarized as %q", reason, got)
 	}

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,7 +22,7 @@ func checkResumed(snap *odb.Snapshot, d odb.Named[*odb.ChannelSpec]) error {
 func (cr *channelRunner) holdForPause(why error) {
 	if why != nil {
 		cr.pausedBy, cr.listener = why, nil
-		cr.state, cr.reason, cr.cause = api.ChannelPaused, why.Error(), pauseCause(why)
+		cr.state, cr.reason, cr.cause = channelapi.ChannelPaused, why.Error(), pauseCause(why)
 	}
 }
 

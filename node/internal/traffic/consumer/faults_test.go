@@ -13,10 +13,10 @@ import (
 	"github.com/prometheus/common/expfmt"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // A source that blocks without regard for its context, or panics, is replaced.
@@ -43,7 +43,7 @@ func TestFrozenAndPanickingSources(t *testing.T) {
 					down := false
 					for range 70 {
 						pass(time.Second)
-						down = down || r.status().State == api.ChannelDown && len(r.Problems()) > 0
+						down = down || r.status().State == channelapi.ChannelDown && len(r.Problems()) > 0
 					}
 					if !down {
 						t.Error("the channel was never reported as down")
@@ -56,7 +56,7 @@ func TestFrozenAndPanickingSources(t *testing.T) {
 						defer close(thaw)
 					}
 					pass(3 * time.Minute)
-					r.wantState(api.ChannelUp, "")
+					r.wantState(channelapi.ChannelUp, "")
 					r.wantProblem("")
 					if open, _, left := b.counts(); open != 1 || left != 0 {
 						t.Errorf("%d sources are open and %d messages remain, want 1 and 0", open, left)
@@ -76,7 +76,7 @@ func TestReconnectsWithBackoff(t *testing.T) {
 			return errors.New("connection refused")
 		}}
 		r := run(t, "n", newStore("n"), b, &handler{}, "")
-		r.wantState(api.ChannelDown, "connecting")
+		r.wantState(channelapi.ChannelDown, "connecting")
 		r.wantProblem("")
 		pass(time.Hour)
 		r.wantProblem("since 2000-01-01T00:00:00Z: receive messages from broker: connection refused")

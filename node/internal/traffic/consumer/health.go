@@ -8,10 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/lease"
 )
@@ -36,7 +36,7 @@ func (cr *channelRunner) setState(state, reason string) {
 	cr.setStateLocked(state, reason, "")
 }
 
-func (cr *channelRunner) markConnecting() { cr.setState(api.ChannelDown, reasonConnecting) }
+func (cr *channelRunner) markConnecting() { cr.setState(channelapi.ChannelDown, reasonConnecting) }
 
 func (cr *channelRunner) markUp() {
 	cr.mu.Lock()
@@ -44,7 +44,7 @@ func (cr *channelRunner) markUp() {
 	if cr.downReason != "" {
 		cr.log.Info("channel resumed receiving messages")
 	}
-	cr.setStateLocked(api.ChannelUp, "", "")
+	cr.setStateLocked(channelapi.ChannelUp, "", "")
 }
 
 func (cr *channelRunner) markDown(err error) {
@@ -57,7 +57,7 @@ func (cr *channelRunner) markDown(err error) {
 		cr.pauseForResetLocked()
 		return
 	}
-	cr.setStateLocked(api.ChannelDown, errorMessage(err), errorMessage(err))
+	cr.setStateLocked(channelapi.ChannelDown, errorMessage(err), errorMessage(err))
 	cr.downByODB = isODBError(err)
 	if connector.IsLoginRejected(err) {
 		cr.cause = base.NewCause(base.CauseLoginRejected, "connection", cr.channel.S.Connection)
@@ -95,12 +95,12 @@ func (cr *channelRunner) updateStateFromElection() {
 	switch seen := cr.election.Seen(); {
 	case seen.Err != nil:
 		why := "the channel's single consumer needs a lease, but the ODB is unavailable: " + seen.Err.Error()
-		cr.setStateLocked(api.ChannelPaused, why, why)
+		cr.setStateLocked(channelapi.ChannelPaused, why, why)
 		cr.downByODB, cr.cause = true, base.NewCause(base.CauseODBUnavailable)
 	case seen.Left > 0 && holderOf(seen.Lease) != cr.m.cfg.Node:
-		cr.setStateLocked(api.ChannelStandby, cr.standbyReason(holderOf(seen.Lease)), "")
+		cr.setStateLocked(channelapi.ChannelStandby, cr.standbyReason(holderOf(seen.Lease)), "")
 	default:
-		cr.setStateLocked(api.ChannelStandby, cr.standbyReason(""), "")
+		cr.setStateLocked(channelapi.ChannelStandby, cr.standbyReason(""), "")
 	}
 }
 
@@ -122,14 +122,14 @@ func (cr *channelRunner) standbyReason(holder string) string {
 
 // applyStandbyFromSource changes status from up to standby if the source runs its own election and reports that
 // this node is on standby.
-func (cr *channelRunner) applyStandbyFromSource(status *api.ChannelStatus) {
+func (cr *channelRunner) applyStandbyFromSource(status *channelapi.ChannelStatus) {
 	s := cr.session.Load()
-	if s == nil || status.State != api.ChannelUp {
+	if s == nil || status.State != channelapi.ChannelUp {
 		return
 	}
 	if elector, ok := s.source.(connector.Elector); ok {
 		if holder, since, standby := elector.Standby(); standby {
-			copyState(status, api.ChannelStatus{State: api.ChannelStandby, Reason: cr.standbyReason(holder), Since: since.UTC()})
+			copyState(status, channelapi.ChannelStatus{State: channelapi.ChannelStandby, Reason: cr.standbyReason(holder), Since: since.UTC()})
 		}
 	}
 }
@@ -186,9 +186,9 @@ func (cr *channelRunner) waitingReason() (string, *base.Cause) {
 
 // Status returns the status of each channel on this node, sorted by name. It performs no I/O, but requests a
 // new measurement of each backlog.
-func (m *Manager) Status() []api.ChannelStatus {
+func (m *Manager) Status() []channelapi.ChannelStatus {
 	runners := m.activeRunners()
-	all := make([]api.ChannelStatus, len(runners))
+	all := make([]channelapi.ChannelStatus, len(runners))
 	for i, cr := range runners {
 		all[i] = cr.status()
 		cr.applyStandbyFromSource(&all[i])
@@ -199,8 +199,8 @@ func (m *Manager) Status() []api.ChannelStatus {
 	return all
 }
 
-func (cr *channelRunner) status() api.ChannelStatus {
-	status := api.ChannelStatus{
+func (cr *channelRunner) status() channelapi.ChannelStatus {
+	status := channelapi.ChannelStatus{
 		Channel: cr.channel.Name, Transport: cr.channel.S.Transport, Node: cr.m.cfg.Node,
 		LastMessage: cr.arrivals.local.get(), Backlog: cr.backlog.Load(),
 	}
@@ -215,8 +215,8 @@ func (cr *channelRunner) status() api.ChannelStatus {
 	defer cr.mu.Unlock()
 	cr.updateStateFromElection()
 	status.State, status.Reason, status.Cause, status.Since = cr.state, cr.reason, cr.cause, cr.since.UTC()
-	if cr.state == api.ChannelUp && len(cr.waiting) > 0 && len(cr.waiting) >= status.InFlight+int(cr.sleeping.Load()) {
-		status.State, status.Since = api.ChannelPaused, cr.waitingSince.UTC()
+	if cr.state == channelapi.ChannelUp && len(cr.waiting) > 0 && len(cr.waiting) >= status.InFlight+int(cr.sleeping.Load()) {
+		status.State, status.Since = channelapi.ChannelPaused, cr.waitingSince.UTC()
 		status.Reason, status.Cause = cr.waitingReason()
 	}
 	cr.applyRetryStall(&status, retries)
@@ -277,15 +277,15 @@ func (cr *channelRunner) problemReasons() (all []string) {
 }
 
 // Summarize merges the statuses that nodes report into one entry per channel, by name.
-func Summarize(statuses []api.ChannelStatus) []api.ChannelSummary {
-	rank := []string{api.ChannelUp, api.ChannelDown, api.ChannelPaused, api.ChannelStandby}
-	statuses = slices.SortedFunc(slices.Values(statuses), func(a, b api.ChannelStatus) int {
+func Summarize(statuses []channelapi.ChannelStatus) []channelapi.ChannelSummary {
+	rank := []string{channelapi.ChannelUp, channelapi.ChannelDown, channelapi.ChannelPaused, channelapi.ChannelStandby}
+	statuses = slices.SortedFunc(slices.Values(statuses), func(a, b channelapi.ChannelStatus) int {
 		return cmp.Or(cmp.Compare(a.Channel, b.Channel), cmp.Compare(a.Node, b.Node))
 	})
-	all := []api.ChannelSummary{}
+	all := []channelapi.ChannelSummary{}
 	for _, s := range statuses {
 		if len(all) == 0 || all[len(all)-1].Channel != s.Channel {
-			all = append(all, api.ChannelSummary{ChannelStatus: api.ChannelStatus{Channel: s.Channel, Transport: s.Transport}})
+			all = append(all, channelapi.ChannelSummary{ChannelStatus: channelapi.ChannelStatus{Channel: s.Channel, Transport: s.Transport}})
 		}
 		sum := &all[len(all)-1]
 		if len(sum.Nodes) == 0 || cmp.Or(slices.Index(rank, s.State)-slices.Index(rank, sum.State), s.Since.Compare(sum.Since)) < 0 {
@@ -306,8 +306,8 @@ func Summarize(statuses []api.ChannelStatus) []api.ChannelSummary {
 
 // setReasonIfAllStandby handles a channel for which all reporting nodes are on standby and name another node
 // as the consumer. It changes the reason to say that the named node is not responding or has not started.
-func setReasonIfAllStandby(sum *api.ChannelSummary) {
-	if node, ok := strings.CutSuffix(sum.Reason, standbyReasonSuffix); ok && sum.State == api.ChannelStandby {
+func setReasonIfAllStandby(sum *channelapi.ChannelSummary) {
+	if node, ok := strings.CutSuffix(sum.Reason, standbyReasonSuffix); ok && sum.State == channelapi.ChannelStandby {
 		sum.Reason = node + " should consume this channel, but is not responding or has not started it"
 	}
 }
@@ -315,14 +315,16 @@ func setReasonIfAllStandby(sum *api.ChannelSummary) {
 // markPausedIfStalled sets the cluster-wide state to paused if messages are waiting on a node where the channel
 // is paused, and the channel is idle on every node where it is up. Afterwards, if sum has no reason, it gets
 // the first reason from a node where the channel is up.
-func markPausedIfStalled(sum *api.ChannelSummary) {
-	working := func(s api.ChannelStatus) bool { return s.State == api.ChannelUp && s.InFlight+s.Waiting > 0 }
-	i := slices.IndexFunc(sum.Nodes, func(s api.ChannelStatus) bool { return s.State == api.ChannelPaused && s.Waiting > 0 })
+func markPausedIfStalled(sum *channelapi.ChannelSummary) {
+	working := func(s channelapi.ChannelStatus) bool {
+		return s.State == channelapi.ChannelUp && s.InFlight+s.Waiting > 0
+	}
+	i := slices.IndexFunc(sum.Nodes, func(s channelapi.ChannelStatus) bool { return s.State == channelapi.ChannelPaused && s.Waiting > 0 })
 	if i >= 0 && !slices.ContainsFunc(sum.Nodes, working) {
 		copyState(&sum.ChannelStatus, sum.Nodes[i])
 	}
 	for _, s := range sum.Nodes {
-		if s.State == api.ChannelUp && sum.Reason == "" {
+		if s.State == channelapi.ChannelUp && sum.Reason == "" {
 			sum.Reason, sum.Cause = s.Reason, s.Cause
 		}
 	}

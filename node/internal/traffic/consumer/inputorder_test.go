@@ -11,10 +11,10 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/folder"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 const quickPolls = `,"file":{"settle":"0s","every":"1s"}`
@@ -50,7 +50,7 @@ func watch(t *testing.T, h *handler, settings string, dirs ...string) (nodes []*
 }
 
 func consuming(nodes []*rig) []*rig {
-	return slices.DeleteFunc(slices.Clone(nodes), func(r *rig) bool { return r.status().State != api.ChannelUp })
+	return slices.DeleteFunc(slices.Clone(nodes), func(r *rig) bool { return r.status().State != channelapi.ChannelUp })
 }
 
 func TestFilesOfASharedFolderRunInOrder(t *testing.T) {

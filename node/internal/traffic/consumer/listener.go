@@ -3,10 +3,10 @@ package consumer
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -62,7 +62,7 @@ func (s *session) storeForLater(h *heldMessage) connector.Verdict {
 func (cr *channelRunner) setStoreError(err error) {
 	cr.mu.Lock()
 	defer cr.mu.Unlock()
-	if cr.state != api.ChannelUp {
+	if cr.state != channelapi.ChannelUp {
 		return
 	}
 	if err == nil {
@@ -76,11 +76,11 @@ func (cr *channelRunner) setStoreError(err error) {
 }
 
 // applyListenerStatus shows that the listener of an asynchronous channel is down or rejects messages.
-func (cr *channelRunner) applyListenerStatus(status *api.ChannelStatus) {
+func (cr *channelRunner) applyListenerStatus(status *channelapi.ChannelStatus) {
 	if cr.listener == nil {
 		return
 	}
-	if l := cr.listener.status(); l.State == api.ChannelDown || l.State == api.ChannelUp && l.Reason != "" {
+	if l := cr.listener.status(); l.State == channelapi.ChannelDown || l.State == channelapi.ChannelUp && l.Reason != "" {
 		copyState(status, l)
 	}
 }

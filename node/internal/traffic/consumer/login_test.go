@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -140,7 +140,7 @@ func TestRejectedLoginIsDelayed(t *testing.T) {
 					repair(r, g, connection)
 					pass(10 * time.Second)
 					wantList(t, "verdicts", slices.Sorted(slices.Values(g.verdicts())), "1 done", "2 done", "3 done")
-					r.wantState(api.ChannelUp, "")
+					r.wantState(channelapi.ChannelUp, "")
 				})
 			})
 		}
@@ -182,7 +182,7 @@ func TestLoginDelayOutlastsTimeouts(t *testing.T) {
 		pass(90 * time.Second)
 		g.set("old", nil)
 		pass(35 * time.Second)
-		r.wantState(api.ChannelUp, "")
+		r.wantState(channelapi.ChannelUp, "")
 	})
 }
 

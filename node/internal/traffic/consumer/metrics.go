@@ -3,8 +3,8 @@ package consumer
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 type metrics struct {
@@ -71,7 +71,7 @@ func (m *Manager) Collect(to chan<- prometheus.Metric) {
 			to <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, s.Channel)
 		}
 		up := 0.0
-		if s.State == api.ChannelUp {
+		if s.State == channelapi.ChannelUp {
 			up = 1
 		}
 		gauge(m.metrics.up, up)

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -55,6 +55,6 @@ func (s *session) measureBacklog(ctx context.Context, source connector.Measurer)
 			s.log.Debug("cannot measure the backlog", "error", err)
 			continue
 		}
-		s.backlog.Store(&api.ChannelBacklog{Messages: backlog.Messages, OldestSeconds: backlog.Oldest.Seconds(), Measured: s.m.cfg.Now().UTC()})
+		s.backlog.Store(&channelapi.ChannelBacklog{Messages: backlog.Messages, OldestSeconds: backlog.Oldest.Seconds(), Measured: s.m.cfg.Now().UTC()})
 	}
 }

@@ -4,15 +4,15 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/common/readings"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // Observation is a channel's status on this node, with the failure details from which the node's health is
 // evaluated.
 type Observation struct {
-	api.ChannelStatus
+	channelapi.ChannelStatus
 	Failure     string    `json:"failure,omitempty"`     // why the channel cannot receive messages
 	Stuck       []string  `json:"stuck,omitempty"`       // messages that the source cannot deliver
 	SilentSince time.Time `json:"silent_since,omitzero"` // start of a silence that exceeds expect_every

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -33,7 +33,7 @@ func (cr *channelRunner) applyControl(control odb.ChannelControl) {
 	default:
 		return
 	}
-	cr.state, cr.reason = api.ChannelPaused, cr.pausedBy.Error()
+	cr.state, cr.reason = channelapi.ChannelPaused, cr.pausedBy.Error()
 }
 
 // awaitControls waits until the node has applied the controls of an ODB that has just returned, because a rescue may

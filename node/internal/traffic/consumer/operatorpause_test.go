@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -27,7 +27,7 @@ func TestAHoldStopsAMessageThatWasJustRead(t *testing.T) {
 		pass(time.Second)
 		b.publish("", "delivered before the rescue")
 		pass(time.Minute)
-		r.wantState(api.ChannelPaused, "restored")
+		r.wantState(channelapi.ChannelPaused, "restored")
 		wantList(t, "calls", h.calls())
 	})
 }

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/shellword"
 )
@@ -113,7 +113,7 @@ func (cr *channelRunner) awaitResume(ctx context.Context, why *base.Notice) {
 	if paused {
 		cr.log.Warn("channel paused after a run of dead letters", "pause_after", cr.channel.S.PauseAfter)
 		cr.mu.Lock()
-		cr.setStateLocked(api.ChannelPaused, why.Text, why.Text)
+		cr.setStateLocked(channelapi.ChannelPaused, why.Text, why.Text)
 		cr.cause = why.Cause
 		cr.mu.Unlock()
 		for backoff.Sleep(ctx, pauseCheckEvery) && cr.paused(ctx, true) {

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 const pausing = `,"attempts":1,"pause_after":2`
@@ -36,7 +36,7 @@ func TestPauseAfterDeadLettersInARow(t *testing.T) {
 		r.link.cut.Store(false)
 		s.discardLetters()
 		pass(3 * time.Second)
-		r.wantState(api.ChannelUp, "")
+		r.wantState(channelapi.ChannelUp, "")
 		r.wantProblem("")
 		wantList(t, "calls after the pause", h.calls()[4:], "bad4", "good2")
 	})
@@ -73,6 +73,6 @@ func TestUnreadableLettersDoNotPause(t *testing.T) {
 		r := run(t, "n", newStore("n"), b, &handler{}, pausing)
 		r.link.cut.Store(true)
 		pass(time.Minute)
-		r.wantState(api.ChannelUp, "")
+		r.wantState(channelapi.ChannelUp, "")
 	})
 }

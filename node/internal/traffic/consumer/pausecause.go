@@ -4,10 +4,10 @@ import (
 	"context"
 	"errors"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -19,7 +19,7 @@ func (cr *channelRunner) setPaused(why error) {
 	}
 	cr.mu.Lock()
 	defer cr.mu.Unlock()
-	cr.setStateLocked(api.ChannelPaused, reason, "")
+	cr.setStateLocked(channelapi.ChannelPaused, reason, "")
 	cr.cause = pauseCause(why)
 }
 
@@ -57,6 +57,6 @@ func (p *processor) unavailableCause() *base.Cause {
 }
 
 // copyState copies a state with its reason, cause and start.
-func copyState(to *api.ChannelStatus, from api.ChannelStatus) {
+func copyState(to *channelapi.ChannelStatus, from channelapi.ChannelStatus) {
 	to.State, to.Reason, to.Cause, to.Since = from.State, from.Reason, from.Cause, from.Since
 }

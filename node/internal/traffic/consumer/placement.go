@@ -6,9 +6,9 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb/lease"
 )
 
@@ -38,7 +38,7 @@ func (cr *channelRunner) standByIfPinnedElsewhere() bool {
 	if node == "" || node == cr.m.cfg.Node {
 		return false
 	}
-	cr.setState(api.ChannelStandby, "only node "+node+standbyReasonSuffix)
+	cr.setState(channelapi.ChannelStandby, "only node "+node+standbyReasonSuffix)
 	return true
 }
 

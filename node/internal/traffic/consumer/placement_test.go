@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // exclusive is a slow handler that fails the test if two of its calls overlap.
@@ -33,17 +33,17 @@ func TestSingleConsumerHandsOverOnDrain(t *testing.T) {
 		s, b, h := newStore("a", "b"), &broker{}, exclusive(t, 20*time.Second)
 		b.publish("", "1", "2")
 		first := run(t, "a", s, b, h, `,"nodes":"one"`)
-		first.wantState(api.ChannelUp, "")
+		first.wantState(channelapi.ChannelUp, "")
 		second := run(t, "b", s, b, h, `,"nodes":"one"`)
-		second.wantState(api.ChannelStandby, "node a consumes")
+		second.wantState(channelapi.ChannelStandby, "node a consumes")
 		second.wantProblem("")
-		if sum := consumer.Summarize(append(second.Status(), first.Status()...)); len(sum) != 1 || sum[0].State != api.ChannelUp || sum[0].InFlight != 1 || len(sum[0].Nodes) != 2 {
+		if sum := consumer.Summarize(append(second.Status(), first.Status()...)); len(sum) != 1 || sum[0].State != channelapi.ChannelUp || sum[0].InFlight != 1 || len(sum[0].Nodes) != 2 {
 			t.Errorf("the summary is %+v", sum)
 		}
 		first.paused.Store(true)
 		pass(21 * time.Second)
 		first.wantPaused("not accepting work", base.CauseNodeOffline)
-		second.wantState(api.ChannelUp, "")
+		second.wantState(channelapi.ChannelUp, "")
 		wantList(t, "calls", h.calls(), "1", "2")
 		if sub := b.subscriptions()[1]; !sub.Exclusive || sub.Cursor != nil {
 			t.Errorf("the subscription is %+v", sub)
@@ -67,7 +67,7 @@ func TestWorkStopsBeforeTheLeaseEnds(t *testing.T) {
 		pass(11 * time.Second)
 		first.wantPaused("the ODB is unavailable", base.CauseODBUnavailable)
 		first.wantProblem("the ODB is unavailable: connection refused")
-		second.wantState(api.ChannelUp, "")
+		second.wantState(channelapi.ChannelUp, "")
 		wantList(t, "verdicts", b.verdicts(), "1 returned")
 
 		first.link.cut.Store(false)
@@ -88,7 +88,7 @@ func TestOnlyNodeNeedsNoLease(t *testing.T) {
 		first := run(t, "a", s, b, h, "")
 		first.link.cut.Store(true)
 		pass(time.Minute)
-		first.wantState(api.ChannelUp, "")
+		first.wantState(channelapi.ChannelUp, "")
 		first.link.cut.Store(false)
 		pass(time.Minute)
 		if s.written() != 0 {
@@ -113,9 +113,9 @@ func TestNamedNode(t *testing.T) {
 		s, b := newStore("a", "b"), &broker{}
 		first, second := run(t, "a", s, b, &handler{}, `,"nodes":"b"`), run(t, "b", s, b, &handler{}, `,"nodes":"b"`)
 		pass(time.Minute)
-		first.wantState(api.ChannelStandby, "only node b")
+		first.wantState(channelapi.ChannelStandby, "only node b")
 		first.wantProblem("")
-		second.wantState(api.ChannelUp, "")
+		second.wantState(channelapi.ChannelUp, "")
 		if subs := b.subscriptions(); len(subs) != 1 || !subs[0].Exclusive || s.written() != 0 {
 			t.Errorf("got %d subscriptions and %d writes, want an exclusive one and none", len(subs), s.written())
 		}

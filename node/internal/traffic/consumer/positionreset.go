@@ -6,9 +6,9 @@ import (
 	"errors"
 	"fmt"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -60,6 +60,6 @@ func undecidedReset(entry []byte) (*connector.PositionReset, error) {
 
 // pauseForResetLocked reports that the source waits for a decision. The caller holds cr.mu.
 func (cr *channelRunner) pauseForResetLocked() {
-	cr.setStateLocked(api.ChannelPaused, reasonPositionReset, reasonPositionReset)
+	cr.setStateLocked(channelapi.ChannelPaused, reasonPositionReset, reasonPositionReset)
 	cr.cause = base.NewCause(base.CausePositionReset)
 }

@@ -8,23 +8,23 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // progressTracker tracks the progress of the files that a channel is processing in batches.
 type progressTracker struct {
 	mu    sync.Mutex
-	files map[*connector.Delivery]api.FileProgress
+	files map[*connector.Delivery]channelapi.FileProgress
 }
 
 func (p *progressTracker) start(d *connector.Delivery, from checkpoint, now time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.files == nil {
-		p.files = map[*connector.Delivery]api.FileProgress{}
+		p.files = map[*connector.Delivery]channelapi.FileProgress{}
 	}
-	p.files[d] = api.FileProgress{
+	p.files[d] = channelapi.FileProgress{
 		File: d.Stream.Name, Size: d.Stream.Size, Started: now.UTC(),
 		Batches: from.Batches, Records: from.Records, Rejected: from.Rejected,
 	}
@@ -46,7 +46,7 @@ func (p *progressTracker) end(d *connector.Delivery) {
 }
 
 // Progress lists the files that this node is processing in batches, by channel and name.
-func (m *Manager) Progress() (all []api.FileProgress) {
+func (m *Manager) Progress() (all []channelapi.FileProgress) {
 	for _, cr := range m.activeRunners() {
 		cr.progress.mu.Lock()
 		for _, file := range cr.progress.files {
@@ -55,7 +55,7 @@ func (m *Manager) Progress() (all []api.FileProgress) {
 		}
 		cr.progress.mu.Unlock()
 	}
-	slices.SortFunc(all, func(a, b api.FileProgress) int {
+	slices.SortFunc(all, func(a, b channelapi.FileProgress) int {
 		return cmp.Or(cmp.Compare(a.Channel, b.Channel), cmp.Compare(a.File, b.File))
 	})
 	return all

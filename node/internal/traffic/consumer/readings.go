@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/common/readings"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/lease"
 )
@@ -115,19 +115,19 @@ func (cr *channelRunner) watchHolder(ctx context.Context, elector *lease.Keeper)
 }
 
 // applyPollerStatus adds the buffer's backlog, and shows the poller's state unless delivery is blocked.
-func (cr *channelRunner) applyPollerStatus(status *api.ChannelStatus) {
+func (cr *channelRunner) applyPollerStatus(status *channelapi.ChannelStatus) {
 	if cr.poller == nil {
 		return
 	}
-	if p := cr.poller.status(); status.State == api.ChannelUp && p.State != api.ChannelUp {
+	if p := cr.poller.status(); status.State == channelapi.ChannelUp && p.State != channelapi.ChannelUp {
 		copyState(status, p)
 	}
 	status.Backlog, status.Buffered = cr.m.backlogOf(cr.m.buffers.Status(cr.channel.ID)), true
 }
 
-func (m *Manager) backlogOf(buffer readings.Status) *api.ChannelBacklog {
+func (m *Manager) backlogOf(buffer readings.Status) *channelapi.ChannelBacklog {
 	now := m.cfg.Now()
-	backlog := &api.ChannelBacklog{Messages: buffer.Waiting, Measured: now.UTC()}
+	backlog := &channelapi.ChannelBacklog{Messages: buffer.Waiting, Measured: now.UTC()}
 	if buffer.Waiting > 0 {
 		backlog.OldestSeconds = max(now.Sub(buffer.Oldest), 0).Seconds()
 	}
@@ -165,7 +165,7 @@ func (m *Manager) withBuffers(all []Observation) []Observation {
 			all[i].Gaps = slices.Concat(all[i].Gaps, b.Gaps)
 			continue
 		}
-		o := Observation{ChannelStatus: api.ChannelStatus{Channel: b.Name, Node: m.cfg.Node, State: api.ChannelUp}, Gaps: b.Gaps}
+		o := Observation{ChannelStatus: channelapi.ChannelStatus{Channel: b.Name, Node: m.cfg.Node, State: channelapi.ChannelUp}, Gaps: b.Gaps}
 		if b.Waiting > 0 {
 			o.Backlog = m.backlogOf(b)
 			o.Stuck = []string{fmt.Sprintf("%d readings wait on node %s until the channel is enabled", b.Waiting, m.cfg.Node)}
@@ -177,12 +177,12 @@ func (m *Manager) withBuffers(all []Observation) []Observation {
 
 // MergeBacklog combines a node's backlog with that of the others. Each node has its own buffer of
 // readings and counts only its own MQTT messages, but all share any other source.
-func MergeBacklog(sum *api.ChannelBacklog, s api.ChannelStatus) *api.ChannelBacklog {
+func MergeBacklog(sum *channelapi.ChannelBacklog, s channelapi.ChannelStatus) *channelapi.ChannelBacklog {
 	switch b := s.Backlog; {
 	case b == nil:
 		return sum
 	case sum != nil && (readings.Buffered(s.Transport) || readings.FromBroker(s.Transport)):
-		return &api.ChannelBacklog{Messages: sum.Messages + b.Messages, OldestSeconds: max(sum.OldestSeconds, b.OldestSeconds), Measured: latest(sum.Measured, b.Measured)}
+		return &channelapi.ChannelBacklog{Messages: sum.Messages + b.Messages, OldestSeconds: max(sum.OldestSeconds, b.OldestSeconds), Measured: latest(sum.Measured, b.Measured)}
 	case sum == nil || b.Measured.After(sum.Measured):
 		return b
 	}

@@ -10,10 +10,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb/backoff"
 )
 
@@ -95,7 +95,7 @@ func (m *Manager) tryAcquireSource(channel, id string) (ref *sourceRef, err erro
 	}
 	cr.mu.Lock()
 	defer cr.mu.Unlock()
-	if cr.updateStateFromElection(); cr.sharedSource == nil && cr.state == api.ChannelStandby && cr.isFile() {
+	if cr.updateStateFromElection(); cr.sharedSource == nil && cr.state == channelapi.ChannelStandby && cr.isFile() {
 		return nil, connector.ErrStandby
 	}
 	if cr.sharedSource == nil && cr.downReason != "" {

@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb/shellword"
 )
 
@@ -106,12 +106,12 @@ func (q *queue) currentStall() (s retryStall) {
 // applyRetryStall sets the status reason of a channel that is up but only retrying failed messages, and
 // changes the state to paused after retryStallThreshold. The reason omits the errors, which can contain data that
 // viewers may not see.
-func (cr *channelRunner) applyRetryStall(status *api.ChannelStatus, s retryStall) {
-	if s.retries == 0 || status.State != api.ChannelUp {
+func (cr *channelRunner) applyRetryStall(status *channelapi.ChannelStatus, s retryStall) {
+	if s.retries == 0 || status.State != channelapi.ChannelUp {
 		return
 	}
 	if connection := s.oldest.throttledBy; connection != "" {
-		status.State, status.Reason = api.ChannelPaused, "messages are waiting: "+cr.throttledReason(connection)
+		status.State, status.Reason = channelapi.ChannelPaused, "messages are waiting: "+cr.throttledReason(connection)
 		status.Cause = cr.throttledCause(connection)
 		status.Since = cr.m.cfg.Now().Add(-time.Since(s.oldest.since)).UTC()
 		return
@@ -120,6 +120,6 @@ func (cr *channelRunner) applyRetryStall(status *api.ChannelStatus, s retryStall
 		s.retries, s.oldest.status, shellword.Quote(cr.channel.Name))
 	status.Cause = base.NewCause(base.CauseRetrying, "count", strconv.Itoa(s.retries), "status", strconv.Itoa(s.oldest.status))
 	if s.duration >= retryStallThreshold {
-		status.State, status.Since = api.ChannelPaused, cr.m.cfg.Now().Add(-s.duration).UTC()
+		status.State, status.Since = channelapi.ChannelPaused, cr.m.cfg.Now().Add(-s.duration).UTC()
 	}
 }

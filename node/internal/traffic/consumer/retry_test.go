@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // failingBad fails the messages whose ID starts with "bad", after d.
@@ -78,7 +78,7 @@ func TestRetriesThatKeepTheirWorker(t *testing.T) {
 				r := run(t, "n", newStore("n"), b, failingBad(0, c.err), c.settings)
 				pass(30 * time.Second)
 				wantList(t, "verdicts", b.verdicts())
-				r.wantState(api.ChannelUp, "waiting for retries")
+				r.wantState(channelapi.ChannelUp, "waiting for retries")
 			})
 		})
 	}
@@ -110,15 +110,15 @@ func TestStalledChannelGivesTheReason(t *testing.T) {
 		r := run(t, "n", newStore("n"), b, failingBad(0, errAccount), `,"max_in_flight":2,"attempts":10`)
 		pass(30 * time.Second)
 		const reason = "waiting for retries (3), the oldest after status 500"
-		r.wantState(api.ChannelUp, reason)
-		idle := api.ChannelStatus{Channel: "orders", Node: "a", State: api.ChannelUp}
+		r.wantState(channelapi.ChannelUp, reason)
+		idle := channelapi.ChannelStatus{Channel: "orders", Node: "a", State: channelapi.ChannelUp}
 		if got := consumer.Summarize(append(r.Status(), idle))[0].Reason; !strings.Contains(got, reason) || strings.Contains(got, "DE02") {
 			t.Errorf("the summary has the reason %q, want %q without the error", got, reason)
 		}
 		pass(time.Minute)
 		r.wantPaused(reason, base.CauseRetrying)
 		pass(time.Hour)
-		if s := r.status(); s.State != api.ChannelUp || s.Reason != "" {
+		if s := r.status(); s.State != channelapi.ChannelUp || s.Reason != "" {
 			t.Errorf("after the retries, the status is %+v", s)
 		}
 	})

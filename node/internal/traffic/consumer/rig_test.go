@@ -17,13 +17,13 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 )
 
@@ -179,7 +179,7 @@ func (r *rig) apply(changed connectortest.Specs) {
 	}
 }
 
-func (r *rig) status() api.ChannelStatus {
+func (r *rig) status() channelapi.ChannelStatus {
 	synctest.Wait()
 	return r.Status()[0]
 }
@@ -194,13 +194,13 @@ func (r *rig) wantState(state, reason string) {
 // wantPaused also checks the cause, on the node and in the summary. params are pairs of name and value.
 func (r *rig) wantPaused(reason, code string, params ...string) {
 	r.t.Helper()
-	r.wantState(api.ChannelPaused, reason)
+	r.wantState(channelapi.ChannelPaused, reason)
 	r.wantCause(code, params...)
 }
 
 func (r *rig) wantCause(code string, params ...string) {
 	r.t.Helper()
-	got := consumer.Summarize([]api.ChannelStatus{r.status()})[0].Cause
+	got := consumer.Summarize([]channelapi.ChannelStatus{r.status()})[0].Cause
 	if !got.Is(code) {
 		r.t.Fatalf("the cause is %+v, want %s", got, code)
 	}

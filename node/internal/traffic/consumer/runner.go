@@ -11,11 +11,11 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/lease"
@@ -71,7 +71,7 @@ type channelRunner struct {
 	deadStreak deadLetterStreak
 	sleeping   atomic.Int64 // messages that occupy a worker between two attempts
 	session    atomic.Pointer[session]
-	backlog    atomic.Pointer[api.ChannelBacklog]
+	backlog    atomic.Pointer[channelapi.ChannelBacklog]
 	measureNow chan struct{} // requests a measurement of the backlog
 
 	mu           sync.Mutex
@@ -99,7 +99,7 @@ func newChannelRunner(m *Manager, d odb.Named[*odb.ChannelSpec], version [sha256
 		m: m, channel: d, version: version, timeouts: timeouts, rules: rules, log: m.log.With("channel", d.Name), counters: m.metrics.countersFor(d.Name),
 		stopped: stopped, stop: stop, done: make(chan struct{}), deadListStale: make(chan struct{}, 1), measureNow: make(chan struct{}, 1),
 		arrivals: arrivalTracker{needsSync: make(chan struct{}, 1)}, fileListing: make(chan struct{}, 1), input: m.cfg.Connections.Input(d.S.Transport),
-		gaps: newGapLog(), waiting: map[*processor]waitCause{}, state: api.ChannelDown, reason: reasonConnecting, since: m.cfg.Now(),
+		gaps: newGapLog(), waiting: map[*processor]waitCause{}, state: channelapi.ChannelDown, reason: reasonConnecting, since: m.cfg.Now(),
 	}
 }
 

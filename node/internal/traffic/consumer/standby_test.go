@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // electing is a source that leaves its messages to another node.
@@ -21,8 +21,8 @@ func TestSourceThatElectsAnotherNodeIsOnStandby(t *testing.T) {
 	f := &channelRunner{m: &Manager{cfg: Config{NodeUp: func(name string) bool { return name != "dead" }}}}
 	for holder, want := range map[string]string{"b": "node b consumes", "dead": "node dead holds the channel's lease but is not up", "": "waiting for"} {
 		f.session.Store(&session{source: electing{holder: holder}})
-		status := api.ChannelStatus{State: api.ChannelUp}
-		if f.applyStandbyFromSource(&status); status.State != api.ChannelStandby || !strings.HasPrefix(status.Reason, want) {
+		status := channelapi.ChannelStatus{State: channelapi.ChannelUp}
+		if f.applyStandbyFromSource(&status); status.State != channelapi.ChannelStandby || !strings.HasPrefix(status.Reason, want) {
 			t.Errorf("holder %q: got %s: %s", holder, status.State, status.Reason)
 		}
 	}

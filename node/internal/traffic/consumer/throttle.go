@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/admission"
 	"signalbox.internal/node/internal/traffic/throttle"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // throttledPause separates the attempts of a message that is admitted, but whose request is not.
@@ -18,8 +18,8 @@ const throttledPause = 100 * time.Millisecond
 
 // IsThrottled reports whether a channel is paused because a remote system has responded with 429, or
 // by a rate limit.
-func IsThrottled(s api.ChannelStatus) bool {
-	return s.State == api.ChannelPaused && isThrottling(s.Cause)
+func IsThrottled(s channelapi.ChannelStatus) bool {
+	return s.State == channelapi.ChannelPaused && isThrottling(s.Cause)
 }
 
 func isThrottling(c *base.Cause) bool {

@@ -11,11 +11,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // quota is a remote system that accepts so many requests per window.
@@ -149,7 +149,7 @@ func TestHoldSparesOtherPartners(t *testing.T) {
 		wantList(t, "verdicts", r.broker.verdicts(), otherPartner+" done")
 		pass(time.Hour)
 		q.want(t, 5, 2)
-		r.wantState(api.ChannelUp, "")
+		r.wantState(channelapi.ChannelUp, "")
 	})
 }
 
@@ -228,6 +228,6 @@ func TestLongWaitForARateLimitIsReported(t *testing.T) {
 		pass(time.Minute)
 		r.wantPaused("rate_limit", base.CauseRateLimited)
 		pass(time.Hour)
-		r.wantState(api.ChannelUp, "")
+		r.wantState(channelapi.ChannelUp, "")
 	})
 }

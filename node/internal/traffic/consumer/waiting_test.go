@@ -10,11 +10,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/channelapi"
 )
 
 // forwarding calls an operation, and replaces its error as a careless service would.
@@ -64,7 +64,7 @@ func TestOutagesUseNoAttempts(t *testing.T) {
 					t.Errorf("%s after the outage, the verdicts are %s", c.resume, got)
 				}
 				r.wantProblem("")
-				r.wantState(api.ChannelUp, "")
+				r.wantState(channelapi.ChannelUp, "")
 			})
 		})
 	}

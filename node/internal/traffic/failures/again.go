@@ -6,12 +6,12 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -41,11 +41,11 @@ func (f *Manager) ReplayFile(ctx context.Context, channelID string, d *connector
 
 // ReplayMessage resends the successful message of a service with a correlation ID.
 func (f *Manager) ReplayMessage(ctx context.Context, serviceName, cid, account string, replay resumable.Replay) error {
-	found, err := f.log.ListLogged(ctx, api.MessageQuery{CID: cid, Service: serviceName, Outcome: []string{outcomeDone}})
+	found, err := f.log.ListLogged(ctx, messageapi.MessageQuery{CID: cid, Service: serviceName, Outcome: []string{outcomeDone}})
 	if err != nil {
 		return err
 	}
-	found.Items = slices.DeleteFunc(found.Items, func(m api.Message) bool { return m.CID != cid })
+	found.Items = slices.DeleteFunc(found.Items, func(m messageapi.Message) bool { return m.CID != cid })
 	switch {
 	case len(found.Items) == 0:
 		return errors.New("the message log does not have it")

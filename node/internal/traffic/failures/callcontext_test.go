@@ -11,11 +11,11 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func request() *service.HTTPInfo {
@@ -51,7 +51,7 @@ func TestResendRestoresRequest(t *testing.T) {
 	first.Header.Set("Cookie", "session=1")
 	first.Header.Set("X-Auth-Token", "1")
 	r.record(t, "a", fail, withRequest(first))
-	got, err := r.Resend(t.Context(), api.Resend{IDs: []string{"a"}}, "ann", content.Permission{})
+	got, err := r.Resend(t.Context(), messageapi.Resend{IDs: []string{"a"}}, "ann", content.Permission{})
 	if err != nil || got.Items[0].Outcome != "done" || got.Items[0].Warning != "" {
 		t.Fatalf("resend: %+v, %v", got, err)
 	}
@@ -83,7 +83,7 @@ func TestIncompleteRequestIsSkipped(t *testing.T) {
 	} {
 		r.log.Apply(t.Context(), snapshotOf(t, `{"messages":{"redact":["`+c.redact+`"]}}`))
 		r.record(t, name, fail, c.change)
-		if got := r.resend(t, api.Resend{IDs: []string{name}}); len(got) != 1 || !strings.HasPrefix(got[0], c.want) {
+		if got := r.resend(t, messageapi.Resend{IDs: []string{name}}); len(got) != 1 || !strings.HasPrefix(got[0], c.want) {
 			t.Errorf("%s: %q, want %q", name, got, c.want)
 		}
 	}
@@ -93,7 +93,7 @@ func TestRedactedPathParameter(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{"messages":{"redact":["id"]}}`))
 	r.record(t, "a", fail, withRequest(request()))
-	if got := r.resend(t, api.Resend{IDs: []string{"a"}}); len(got) != 1 || !strings.HasPrefix(got[0], "skipped some of its fields were redacted") {
+	if got := r.resend(t, messageapi.Resend{IDs: []string{"a"}}); len(got) != 1 || !strings.HasPrefix(got[0], "skipped some of its fields were redacted") {
 		t.Errorf("resend: %q", got)
 	}
 	r.expectNotOnDisk(t, "pin-7")
@@ -107,7 +107,7 @@ func TestRejectedBodyGetsParameters(t *testing.T) {
 		e.Service, e.Status, e.Input, e.InputType = "", http.StatusBadRequest, []byte(`{"n":1}`), "application/json"
 	})
 	r.expect(t, onlyUnresolved)
-	if got := r.resend(t, api.Resend{IDs: idsOf(r.list(t, api.MessageQuery{}))}); !slices.Equal(got, []string{"done"}) {
+	if got := r.resend(t, messageapi.Resend{IDs: idsOf(r.list(t, messageapi.MessageQuery{}))}); !slices.Equal(got, []string{"done"}) {
 		t.Fatalf("resend: %q", got)
 	}
 	if got, want := string(r.calls[0].Input), `{"n":1,"dry_run":"true","tag":["a","in-query"],"id":"pin-7"}`; got != want {
@@ -121,7 +121,7 @@ func TestRequestWithoutContext(t *testing.T) {
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`, `{"path":"/h/{id}/{rest...}","service":"orders"}`))
 	r.record(t, "fits", fail, func(e *trace.Exchange) { e.Path = "/h/7/a/b" })
 	r.record(t, "moved", fail, func(e *trace.Exchange) { e.Path = "/old/7" })
-	got, err := r.Resend(t.Context(), api.Resend{IDs: []string{"fits", "moved"}}, "ann", content.Permission{})
+	got, err := r.Resend(t.Context(), messageapi.Resend{IDs: []string{"fits", "moved"}}, "ann", content.Permission{})
 	if err != nil || !strings.Contains(got.Items[0].Warning, "without its query and headers") || got.Items[1].Outcome != outcomeSkipped {
 		t.Fatalf("resend: %+v, %v", got, err)
 	}
@@ -132,7 +132,7 @@ func TestRequestWithoutContext(t *testing.T) {
 
 func TestErrorStatusIsNoSuccess(t *testing.T) {
 	t.Parallel()
-	var out api.Resent
+	var out messageapi.Resent
 	if setResendResult(&out, &service.Call{Reply: service.Reply{Status: http.StatusBadGateway}}, nil); out.Outcome != "failed" {
 		t.Errorf("a reply with status 502 is reported as %+v", out)
 	}

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer/peertest"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 func TestResendSelectsMessagesDatedInTheFuture(t *testing.T) {
@@ -19,11 +19,11 @@ func TestResendSelectsMessagesDatedInTheFuture(t *testing.T) {
 		ahead.clock.add(time.Second)
 	}
 	ahead.waitFlushed(t)
-	q := api.MessageQuery{Unresolved: true}
+	q := messageapi.MessageQuery{Unresolved: true}
 	if listed := right.list(t, q); len(listed) != 2 {
 		t.Fatalf("the list has %d messages, want 2", len(listed))
 	}
-	if got := right.resend(t, api.Resend{Query: &q}); !slices.Equal(got, []string{"done", "done"}) {
+	if got := right.resend(t, messageapi.Resend{Query: &q}); !slices.Equal(got, []string{"done", "done"}) {
 		t.Errorf("the outcomes are %q, want both messages to be resent", got)
 	}
 }

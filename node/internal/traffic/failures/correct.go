@@ -11,7 +11,6 @@ import (
 	"slices"
 	"unicode/utf8"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/payload"
@@ -19,6 +18,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -32,36 +32,36 @@ type correctionRequest struct {
 }
 
 // correct handles a resend request that has Edit or Input set.
-func (f *Manager) correct(ctx context.Context, in api.Resend, account string, permission content.Permission) (api.ResentMessages, error) {
+func (f *Manager) correct(ctx context.Context, in messageapi.Resend, account string, permission content.Permission) (messageapi.ResentMessages, error) {
 	const op = "correct message"
 	switch {
 	case !permission.Granted():
-		return api.ResentMessages{}, odb.Errorf(odb.Denied, op, "", "a correction requires access to message content, which your role does not have")
+		return messageapi.ResentMessages{}, odb.Errorf(odb.Denied, op, "", "a correction requires access to message content, which your role does not have")
 	case len(in.IDs) != 1:
-		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "exactly one id is required")
+		return messageapi.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "exactly one id is required")
 	case in.Edit && (!in.DryRun || in.Input != nil):
-		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "edit requires dry_run, and no input")
-	case in.Input != nil && len(*in.Input) > api.MaxCorrection:
-		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the input is %d bytes; the limit is %d", len(*in.Input), api.MaxCorrection)
+		return messageapi.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "edit requires dry_run, and no input")
+	case in.Input != nil && len(*in.Input) > messageapi.MaxCorrection:
+		return messageapi.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the input is %d bytes; the limit is %d", len(*in.Input), messageapi.MaxCorrection)
 	}
 	requests, err := f.requestsFor(ctx, in.IDs[0])
 	if err != nil {
-		return api.ResentMessages{}, err
+		return messageapi.ResentMessages{}, err
 	}
 	if len(requests) > 1 {
-		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, in.IDs[0], "this correlation ID has %d failed messages; pass the ID of one", len(requests))
+		return messageapi.ResentMessages{}, odb.Errorf(odb.Invalid, op, in.IDs[0], "this correlation ID has %d failed messages; pass the ID of one", len(requests))
 	}
 	req := actionRequest{ID: requests[0].ID, Key: in.Key, Version: in.Version, DryRun: in.DryRun, By: account, Correction: &correctionRequest{Preview: in.Edit}}
 	req.SkipOutdated = !in.OverwriteNewer
 	if in.Input != nil {
 		req.Correction.Input = []byte(*in.Input)
 	}
-	return api.ResentMessages{Items: []api.Resent{f.resendOne(ctx, req).Resent}, Coverage: f.nodeCoverage()}, nil
+	return messageapi.ResentMessages{Items: []messageapi.Resent{f.resendOne(ctx, req).Resent}, Coverage: f.nodeCoverage()}, nil
 }
 
 // correctionOf returns the correction that req asks for, if any, of a message in this node's log. The error says
 // why the message cannot be corrected.
-func (f *Manager) correctionOf(ctx context.Context, t *messagelog.Entry, req actionRequest, out *api.Resent) (*trace.Correction, error) {
+func (f *Manager) correctionOf(ctx context.Context, t *messagelog.Entry, req actionRequest, out *messageapi.Resent) (*trace.Correction, error) {
 	if req.Correction == nil {
 		return nil, nil
 	}
@@ -86,7 +86,7 @@ func (f *Manager) correctionOf(ctx context.Context, t *messagelog.Entry, req act
 }
 
 // deadLetterCorrection is [Manager.correctionOf] for a dead letter.
-func (f *Manager) deadLetterCorrection(d deadletter.Letter, message *connector.Delivery, req actionRequest, out *api.Resent) (*trace.Correction, error) {
+func (f *Manager) deadLetterCorrection(d deadletter.Letter, message *connector.Delivery, req actionRequest, out *messageapi.Resent) (*trace.Correction, error) {
 	if req.Correction == nil {
 		return nil, nil
 	}
@@ -105,17 +105,17 @@ func (f *Manager) deadLetterCorrection(d deadletter.Letter, message *connector.D
 
 // completeCorrection checks that c.Original can be edited. It then adds the edited input to c or, for a
 // preview, the original to out.
-func (f *Manager) completeCorrection(c *trace.Correction, r *messagelog.Entry, req actionRequest, out *api.Resent) (*trace.Correction, error) {
+func (f *Manager) completeCorrection(c *trace.Correction, r *messagelog.Entry, req actionRequest, out *messageapi.Resent) (*trace.Correction, error) {
 	spec, hasChannel := f.cfg.Sender.channel(r)
 	text := c.Original
-	if hasChannel && c.Body && len(text) <= api.MaxCorrection {
+	if hasChannel && c.Body && len(text) <= messageapi.MaxCorrection {
 		text = editableText(c, spec)
 	}
 	switch {
 	case !f.log.RetainsOriginal(r.Channel):
 		return nil, errors.New("it cannot be corrected: with messages.keep=none or messages.content=none, the original could not be retained")
-	case len(c.Original) > api.MaxCorrection:
-		return nil, fmt.Errorf("it cannot be corrected: its input is %d bytes; the limit is %d", len(c.Original), api.MaxCorrection)
+	case len(c.Original) > messageapi.MaxCorrection:
+		return nil, fmt.Errorf("it cannot be corrected: its input is %d bytes; the limit is %d", len(c.Original), messageapi.MaxCorrection)
 	case !utf8.Valid(text) || bytes.IndexByte(c.Original, 0) >= 0:
 		return nil, errors.New("it cannot be corrected: its input is not UTF-8 text")
 	case f.cfg.Secrets.In(c.Original) || f.cfg.Secrets.In(text):

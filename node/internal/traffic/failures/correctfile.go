@@ -8,15 +8,15 @@ import (
 	"fmt"
 	"unicode/utf8"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // fileCorrection is [Manager.correctionOf] for a file that was passed as a blob, so that only its source has the content.
-func (f *Manager) fileCorrection(ctx context.Context, t *messagelog.Entry, req actionRequest, out *api.Resent) (*trace.Correction, error) {
+func (f *Manager) fileCorrection(ctx context.Context, t *messagelog.Entry, req actionRequest, out *messageapi.Resent) (*trace.Correction, error) {
 	content, err := f.readFailedFile(ctx, t)
 	isASCII := func(text []byte) bool { return utf8.RuneCount(text) == len(text) }
 	c := &trace.Correction{Type: "text/plain", Original: content, Body: true}

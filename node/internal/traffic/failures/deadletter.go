@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -30,7 +30,7 @@ type letterHolder interface {
 	// redeliver prepares the delivery of d; see [Sources.Redeliver].
 	redeliver(ctx context.Context, d *connector.Delivery) (Deliver, error)
 	// warnings returns the risks of a resend, and marks out accordingly.
-	warnings(ctx context.Context, req actionRequest, out *api.Resent) []string
+	warnings(ctx context.Context, req actionRequest, out *messageapi.Resent) []string
 }
 
 // deadLetter is the [holder] of a message that a channel has stored in the ODB after its last attempt.
@@ -62,11 +62,11 @@ func (h deadLetter) resend(ctx context.Context, req actionRequest) resendRespons
 	return h.resendWith(ctx, req, h)
 }
 
-func (h deadLetter) discard(ctx context.Context, req actionRequest) api.Discarded {
+func (h deadLetter) discard(ctx context.Context, req actionRequest) messageapi.Discarded {
 	defer h.claim.Release(ctx)
 	err := h.claim.Remove(context.WithoutCancel(ctx))
 	if err == nil {
-		h.f.log.SaveLetterAction(ctx, messagelog.MessageOfLetter(h.claim.Letter), req.action(api.Resent{ID: req.ID, Outcome: api.ResolvedByDiscard}))
+		h.f.log.SaveLetterAction(ctx, messagelog.MessageOfLetter(h.claim.Letter), req.action(messageapi.Resent{ID: req.ID, Outcome: messageapi.ResolvedByDiscard}))
 	}
 	return discardResult(h.claim.Service, "", err)
 }
@@ -80,7 +80,7 @@ func (h deadLetter) redeliver(ctx context.Context, d *connector.Delivery) (Deliv
 	return h.f.cfg.Sender.Sources().Redeliver(ctx, h.claim.ChannelID, d)
 }
 
-func (h deadLetter) warnings(ctx context.Context, req actionRequest, out *api.Resent) []string {
+func (h deadLetter) warnings(ctx context.Context, req actionRequest, out *messageapi.Resent) []string {
 	return h.f.laterMessageWarnings(ctx, messagelog.MessageOfLetter(h.claim.Letter), req, out)
 }
 
@@ -91,7 +91,7 @@ func (h deadLetter) resendWith(ctx context.Context, req actionRequest, kind lett
 	if i := slices.IndexFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == req.Key }); i >= 0 {
 		return resendResponse{Resent: c.Resends[i].Result}
 	}
-	out := resendResponse{Resent: api.Resent{ID: req.ID, Outcome: outcomeSkipped, Was: c.CID, Service: c.Service}}
+	out := resendResponse{Resent: messageapi.Resent{ID: req.ID, Outcome: outcomeSkipped, Was: c.CID, Service: c.Service}}
 	if req.DryRun {
 		out.Message = new(messagelog.ListedLetter(c.Letter))
 	}
@@ -103,7 +103,7 @@ func (h deadLetter) resendWith(ctx context.Context, req actionRequest, kind lett
 
 // resendClaimed resends a claimed dead letter and writes the result to out. If it returns an error,
 // the service was not called.
-func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind letterHolder, req actionRequest, out *api.Resent) error {
+func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind letterHolder, req actionRequest, out *messageapi.Resent) error {
 	message, err := c.Message(ctx)
 	if err != nil {
 		return err
@@ -170,7 +170,7 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 }
 
 // noteFailedResend updates a claimed dead letter, without saving it.
-func noteFailedResend(c *deadletter.Claim, r *resend, out api.Resent) {
+func noteFailedResend(c *deadletter.Claim, r *resend, out messageapi.Resent) {
 	if c.Record == nil {
 		c.Attempts, c.Status, c.Error, c.Code, c.Location = c.Attempts+1, out.Status, out.Error, r.callErr.Code, r.callErr.Place
 		c.ResponseLost = cmp.Or(r.responseLost, c.ResponseLost)
@@ -185,7 +185,7 @@ func noteFailedResend(c *deadletter.Claim, r *resend, out api.Resent) {
 }
 
 // checkLetter is [Manager.checkRepeats] and [Manager.checkDelivered] for a dead letter.
-func (f *Manager) checkLetter(ctx context.Context, l deadletter.Letter, req actionRequest, out *api.Resent) ([]string, error) {
+func (f *Manager) checkLetter(ctx context.Context, l deadletter.Letter, req actionRequest, out *messageapi.Resent) ([]string, error) {
 	repeats, err := f.checkRepeats(ctx, messagelog.MessageOfLetter(l), req, out)
 	if err != nil {
 		return nil, err
@@ -195,7 +195,7 @@ func (f *Manager) checkLetter(ctx context.Context, l deadletter.Letter, req acti
 }
 
 // saveResend adds result to the recent resends of a claimed dead letter, and saves that.
-func saveResend(ctx context.Context, c *deadletter.Claim, key string, result api.Resent) error {
+func saveResend(ctx context.Context, c *deadletter.Claim, key string, result messageapi.Resent) error {
 	result.Error = fmt.Sprintf("%.150s", result.Error)
 	c.Resends = append(slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == key }), deadletter.Resend{Key: key, Result: result})
 	c.Resends = c.Resends[max(0, len(c.Resends)-maxResendKeys):]

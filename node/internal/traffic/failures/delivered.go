@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"signalbox.internal/cluster"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // deliveredPath is the peer route that returns a success which the node has not stored yet.
@@ -74,7 +74,7 @@ func doubtOf(reply peer.Reply[deliveredResponse], failed time.Time) string {
 
 // checkDelivered returns a warning if a resend of l would or might deliver its message a second time, and marks out
 // accordingly. Both are errors if a query has selected l, and a certain repeat also if the request skips resolved messages.
-func (f *Manager) checkDelivered(ctx context.Context, l deadletter.Letter, req actionRequest, out *api.Resent) ([]string, error) {
+func (f *Manager) checkDelivered(ctx context.Context, l deadletter.Letter, req actionRequest, out *messageapi.Resent) ([]string, error) {
 	at, doubt, err := f.deliveredAt(ctx, l)
 	if err != nil {
 		return nil, fmt.Errorf("cannot check whether it has already succeeded; try again when the ODB is available: %w", err)

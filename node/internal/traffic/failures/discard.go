@@ -4,15 +4,15 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
 // Discard resolves failed messages without processing them, on behalf of an account. If the source of a
 // message retains it as failed, Discard removes it there too.
-func (f *Manager) Discard(ctx context.Context, in api.Discard, account string, permission content.Permission) (api.DiscardedMessages, error) {
-	out := api.DiscardedMessages{Items: []api.Discarded{}, Coverage: f.nodeCoverage()}
+func (f *Manager) Discard(ctx context.Context, in messageapi.Discard, account string, permission content.Permission) (messageapi.DiscardedMessages, error) {
+	out := messageapi.DiscardedMessages{Items: []messageapi.Discarded{}, Coverage: f.nodeCoverage()}
 	switch {
 	case in.Query != nil && len(in.IDs) > 0:
 		return out, odb.Errorf(odb.Invalid, "discard messages", "", "ids and query cannot be combined")
@@ -33,7 +33,7 @@ func (f *Manager) Discard(ctx context.Context, in api.Discard, account string, p
 	until := time.Now().Add(maxBulkDuration)
 	for _, id := range in.IDs {
 		if ctx.Err() != nil || time.Now().After(until) {
-			out.Items = append(out.Items, api.Discarded{ID: id, Outcome: outcomeSkipped, Error: "the request timed out; discard it again"})
+			out.Items = append(out.Items, messageapi.Discarded{ID: id, Outcome: outcomeSkipped, Error: "the request timed out; discard it again"})
 			continue
 		}
 		requests, err := f.requestsFor(ctx, id)
@@ -50,6 +50,6 @@ func (f *Manager) Discard(ctx context.Context, in api.Discard, account string, p
 
 // DiscardSuperseded discards a failed message that a later one has made obsolete, and reports whether it has.
 func (f *Manager) DiscardSuperseded(ctx context.Context, cid string) bool {
-	out, err := f.Discard(ctx, api.Discard{IDs: []string{cid}}, "a later run", content.Permission{})
+	out, err := f.Discard(ctx, messageapi.Discard{IDs: []string{cid}}, "a later run", content.Permission{})
 	return err == nil && len(out.Items) > 0 && out.Items[0].Outcome != outcomeSkipped
 }

@@ -11,15 +11,16 @@ import (
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 const groupsPath = "/messages/groups"
 
 // groupsByCause holds failure groups, keyed by their cause.
-type groupsByCause map[string]*api.FailureGroup
+type groupsByCause map[string]*messageapi.FailureGroup
 
 // add merges g into the group with the same cause. The newer sample message is retained.
-func (groups groupsByCause) add(g api.FailureGroup) {
+func (groups groupsByCause) add(g messageapi.FailureGroup) {
 	existing := groups[g.Cause]
 	if existing == nil {
 		groups[g.Cause] = &g
@@ -33,9 +34,9 @@ func (groups groupsByCause) add(g api.FailureGroup) {
 }
 
 // Groups returns the cluster's unresolved messages grouped by cause.
-func (f *Manager) Groups(ctx context.Context, q api.FailureGroupQuery) (api.FailureGroups, error) {
+func (f *Manager) Groups(ctx context.Context, q messageapi.FailureGroupQuery) (messageapi.FailureGroups, error) {
 	if err := messagelog.CheckGroupID(q.Cause); err != nil {
-		return api.FailureGroups{}, err
+		return messageapi.FailureGroups{}, err
 	}
 	eachLetter := func(ctx context.Context, visit func(deadletter.Letter) bool) error {
 		return f.cfg.DeadLetters.Each(ctx, deadletter.Query{}, visit)
@@ -44,19 +45,19 @@ func (f *Manager) Groups(ctx context.Context, q api.FailureGroupQuery) (api.Fail
 }
 
 // MessageGroups is [Manager.Groups] without the rejected records of integrations, which it does not read.
-func (f *Manager) MessageGroups(ctx context.Context) api.FailureGroups {
-	return f.groups(ctx, api.FailureGroupQuery{}, f.cfg.DeadLetters.EachMessage)
+func (f *Manager) MessageGroups(ctx context.Context) messageapi.FailureGroups {
+	return f.groups(ctx, messageapi.FailureGroupQuery{}, f.cfg.DeadLetters.EachMessage)
 }
 
 // letterSource visits dead letters until visit returns false.
 type letterSource func(ctx context.Context, visit func(deadletter.Letter) bool) error
 
-func (f *Manager) groups(ctx context.Context, q api.FailureGroupQuery, eachLetter letterSource) api.FailureGroups {
+func (f *Manager) groups(ctx context.Context, q messageapi.FailureGroupQuery, eachLetter letterSource) messageapi.FailureGroups {
 	peerCtx, cancel := context.WithTimeout(ctx, messagelog.PeerTimeout)
 	defer cancel()
-	replies := peer.AskAll(peerCtx, f.cfg.Nodes, groupsPath, q, func(ctx context.Context) (api.FailureGroups, error) { return f.log.LocalGroups(ctx, q) })
-	out, all := api.FailureGroups{Items: []api.FailureGroup{}, Coverage: api.Coverage{Nodes: len(replies), Of: len(replies), Missing: []string{}}}, groupsByCause{}
-	merge := func(from string, part api.FailureGroups, err error) {
+	replies := peer.AskAll(peerCtx, f.cfg.Nodes, groupsPath, q, func(ctx context.Context) (messageapi.FailureGroups, error) { return f.log.LocalGroups(ctx, q) })
+	out, all := messageapi.FailureGroups{Items: []messageapi.FailureGroup{}, Coverage: api.Coverage{Nodes: len(replies), Of: len(replies), Missing: []string{}}}, groupsByCause{}
+	merge := func(from string, part messageapi.FailureGroups, err error) {
 		if err != nil {
 			f.cfg.Log.DebugContext(ctx, "cannot read failure groups", "from", from, "error", err)
 			messagelog.AddMissing(&out.Coverage, from)
@@ -74,14 +75,14 @@ func (f *Manager) groups(ctx context.Context, q api.FailureGroupQuery, eachLette
 			merge(messagelog.ODBDisplayName, part, err)
 		}
 	}
-	f.log.AddGone(ctx, api.MessageQuery{}, &out.Coverage)
+	f.log.AddGone(ctx, messageapi.MessageQuery{}, &out.Coverage)
 	out.Items = append(out.Items, all.largest()...)
 	return out
 }
 
 // largest returns at most [messagelog.MaxGroups] groups, the largest first.
-func (groups groupsByCause) largest() (out []api.FailureGroup) {
-	sorted := slices.SortedFunc(maps.Values(groups), func(a, b *api.FailureGroup) int {
+func (groups groupsByCause) largest() (out []messageapi.FailureGroup) {
+	sorted := slices.SortedFunc(maps.Values(groups), func(a, b *messageapi.FailureGroup) int {
 		return cmp.Or(cmp.Compare(b.Count, a.Count), b.Last.Compare(a.Last), cmp.Compare(a.Cause, b.Cause))
 	})
 	for _, g := range sorted[:min(len(sorted), messagelog.MaxGroups)] {
@@ -92,7 +93,7 @@ func (groups groupsByCause) largest() (out []api.FailureGroup) {
 
 // deadLetterGroups groups dead letters by cause. It reads the newest first, and returns a partial result
 // if reading takes longer than [messagelog.PeerTimeout].
-func deadLetterGroups(ctx context.Context, q api.FailureGroupQuery, eachLetter letterSource) (out api.FailureGroups, err error) {
+func deadLetterGroups(ctx context.Context, q messageapi.FailureGroupQuery, eachLetter letterSource) (out messageapi.FailureGroups, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 2*messagelog.PeerTimeout)
 	defer cancel()
 	all, until := groupsByCause{}, time.Now().Add(messagelog.PeerTimeout)

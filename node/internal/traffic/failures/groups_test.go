@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,13 +26,13 @@ func failWith(text string) func(*trace.Exchange) {
 
 // expectGroups compares the groups, each as "count pattern", and checks that the counts and the
 // lists agree with them.
-func (r *rig) expectGroups(t *testing.T, want ...string) []api.FailureGroup {
+func (r *rig) expectGroups(t *testing.T, want ...string) []messageapi.FailureGroup {
 	t.Helper()
-	found, err := r.Groups(t.Context(), api.FailureGroupQuery{})
+	found, err := r.Groups(t.Context(), messageapi.FailureGroupQuery{})
 	var got []string
 	for _, g := range found.Items {
 		got = append(got, fmt.Sprint(g.Count, " ", g.Pattern))
-		if rows := r.list(t, api.MessageQuery{Cause: g.Cause}); len(rows) != g.Count || rows[0].ID != g.Sample.ID || !rows[g.Count-1].At.Equal(g.First) {
+		if rows := r.list(t, messageapi.MessageQuery{Cause: g.Cause}); len(rows) != g.Count || rows[0].ID != g.Sample.ID || !rows[g.Count-1].At.Equal(g.First) {
 			t.Errorf("the group %+v lists %+v", g, rows)
 		}
 	}
@@ -66,33 +66,33 @@ func TestGroupsSelectTheirMessages(t *testing.T) {
 	if counts, _ := two.log.Unresolved(t.Context()); len(counts) != 1 || counts[0].Service != "orders" || !counts[0].Oldest.Equal(found[0].First) {
 		t.Errorf("counts: %+v", counts)
 	}
-	orders := api.MessageQuery{Cause: found[0].Cause}
+	orders := messageapi.MessageQuery{Cause: found[0].Cause}
 
 	one.fails = service.Errorf(500, "internal", "still broken")
-	two.resend(t, api.Resend{Query: &orders, Key: "1"})
+	two.resend(t, messageapi.Resend{Query: &orders, Key: "1"})
 	broken := two.expectGroups(t, "2 still broken", `2 no stock of "*"`)[0]
 	two.expect(t, orders)
 	two.clock.add(2 * time.Hour) // a query selects only earlier attempts
 	one.fails = service.Errorf(400, "invalid_input", "now rejected")
-	two.resend(t, api.Resend{Query: &api.MessageQuery{Cause: broken.Cause}, Key: "2"})
+	two.resend(t, messageapi.Resend{Query: &messageapi.MessageQuery{Cause: broken.Cause}, Key: "2"})
 	two.expectGroups(t, "2 now rejected", `2 no stock of "*"`)
 
 	one.stop()
 	nodes[0].Mux = http.NewServeMux()
 	restarted := newRig(t, nodes[0], dir, snap)
 	restarted.expectGroups(t, "2 now rejected", `2 no stock of "*"`)
-	if got, err := restarted.Discard(t.Context(), api.Discard{Query: &api.MessageQuery{Cause: found[1].Cause}}, "ann", content.Permission{}); err != nil || len(got.Items) != 2 {
+	if got, err := restarted.Discard(t.Context(), messageapi.Discard{Query: &messageapi.MessageQuery{Cause: found[1].Cause}}, "ann", content.Permission{}); err != nil || len(got.Items) != 2 {
 		t.Fatalf("discard: %+v, %v", got, err)
 	}
 	rejected := restarted.expectGroups(t, "2 now rejected")[0]
-	if got, err := restarted.Discard(t.Context(), api.Discard{IDs: []string{rejected.Sample.ID}}, "ann", content.Permission{}); err != nil || len(got.Items) != 1 {
+	if got, err := restarted.Discard(t.Context(), messageapi.Discard{IDs: []string{rejected.Sample.ID}}, "ann", content.Permission{}); err != nil || len(got.Items) != 1 {
 		t.Fatalf("discard: %+v, %v", got, err)
 	}
 	restarted.expectGroups(t, "1 now rejected")
 	restarted.clock.add(8 * 24 * time.Hour)
 	restarted.expectGroups(t)
 
-	if _, err := two.List(t.Context(), api.MessageQuery{Cause: "orders"}, reader); odb.KindOf(err) != odb.Invalid {
+	if _, err := two.List(t.Context(), messageapi.MessageQuery{Cause: "orders"}, reader); odb.KindOf(err) != odb.Invalid {
 		t.Errorf("an invalid cause: %v", err)
 	}
 }
@@ -141,7 +141,7 @@ func TestGroupsAndFiltersIncludeAllNodes(t *testing.T) {
 	asked.expectGroups(t, "2 no order *", "1 no stock")
 	asked.clock.add(time.Hour)
 	asked.record(t, "d", nested)
-	asked.expect(t, api.MessageQuery{Invoked: "stock"}, "d done done 1", "b failed failed 1")
+	asked.expect(t, messageapi.MessageQuery{Invoked: "stock"}, "d done done 1", "b failed failed 1")
 
 	other.clock.add(2 * time.Hour)
 	asked.clock.add(2 * time.Hour)
@@ -151,8 +151,8 @@ func TestGroupsAndFiltersIncludeAllNodes(t *testing.T) {
 			r.record(t, fmt.Sprint("job ", name, i), func(e *trace.Exchange) { e.Transport, e.Channel, e.Source = messagelog.TransportScheduler, "", name })
 		}
 	}
-	asked.expect(t, api.MessageQuery{Job: "y"}, "job y1 done done 1", "job y0 done done 1")
-	asked.expect(t, api.MessageQuery{Channel: "x,z,"}, "channel z1 done done 1", "channel x1 done done 1", "channel z0 done done 1", "channel x0 done done 1")
+	asked.expect(t, messageapi.MessageQuery{Job: "y"}, "job y1 done done 1", "job y0 done done 1")
+	asked.expect(t, messageapi.MessageQuery{Channel: "x,z,"}, "channel z1 done done 1", "channel x1 done done 1", "channel z0 done done 1", "channel x0 done done 1")
 }
 
 func TestGroupsOfManyMessages(t *testing.T) {
@@ -177,7 +177,7 @@ func TestGroupsOfManyMessages(t *testing.T) {
 		testkit.Within(t, what, time.Since(start), limit)
 	}
 	groups := func() bool {
-		found, err := r.Groups(t.Context(), api.FailureGroupQuery{})
+		found, err := r.Groups(t.Context(), messageapi.FailureGroupQuery{})
 		return err == nil && !found.Partial && found.Total == n && len(found.Items) == 20
 	}
 	measure("indexing after a restart", 5*time.Second, groups)
@@ -192,7 +192,7 @@ func TestGroupsNameLostLogs(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`))
 	r.members = []odb.Member{{ID: "2", Name: "two", Removed: time.Now(), MemberReport: odb.MemberReport{Control: "host:8183"}}}
-	if got, err := r.Groups(t.Context(), api.FailureGroupQuery{}); err != nil || len(got.Coverage.Gone) != 1 {
+	if got, err := r.Groups(t.Context(), messageapi.FailureGroupQuery{}); err != nil || len(got.Coverage.Gone) != 1 {
 		t.Errorf("got the coverage %+v and %v, want the removed node", got.Coverage, err)
 	}
 }

@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // The peer routes for a message in the receiving node's log.
@@ -21,7 +21,7 @@ type holder interface {
 	// resend calls the service again, with the request's correction if it has one. A dry run only checks that.
 	resend(ctx context.Context, req actionRequest) resendResponse
 	// discard resolves the message without processing it.
-	discard(ctx context.Context, req actionRequest) api.Discarded
+	discard(ctx context.Context, req actionRequest) messageapi.Discarded
 }
 
 // actionRequest asks the holder of a message to resend or discard it. Its JSON is a peer request.
@@ -42,7 +42,7 @@ type actionRequest struct {
 
 // resendResponse is the result of a resend request.
 type resendResponse struct {
-	api.Resent
+	messageapi.Resent
 	AlreadyResolved bool `json:"before"` // not resent: it was resolved and the request set SkipResolved
 
 	SkipsOutdated bool `json:"skips_outdated,omitempty"` // repeats the request's SkipOutdated, or the previous release would add a warning
@@ -91,7 +91,7 @@ func (f *Manager) resendOne(ctx context.Context, req actionRequest) (out resendR
 }
 
 // discardOne passes a request to the holder of its message.
-func (f *Manager) discardOne(ctx context.Context, req actionRequest) (out api.Discarded) {
+func (f *Manager) discardOne(ctx context.Context, req actionRequest) (out messageapi.Discarded) {
 	id := req.ID
 	if h, err := f.locate(ctx, &req); err != nil {
 		out = discardResult("", "", err)
@@ -108,14 +108,14 @@ func (r *resendResponse) skip(reason error) {
 }
 
 // action returns the result of a request in the form that the log stores.
-func (req actionRequest) action(result api.Resent) messagelog.Action {
+func (req actionRequest) action(result messageapi.Resent) messagelog.Action {
 	return messagelog.Action{Key: req.Key, By: req.By, Result: &result}
 }
 
 // discardResult reports a discard, or that err has prevented it.
-func discardResult(service, warning string, err error) api.Discarded {
+func discardResult(service, warning string, err error) messageapi.Discarded {
 	if err != nil {
-		return api.Discarded{Service: service, Outcome: outcomeSkipped, Error: err.Error()}
+		return messageapi.Discarded{Service: service, Outcome: outcomeSkipped, Error: err.Error()}
 	}
-	return api.Discarded{Service: service, Outcome: api.ResolvedByDiscard, Warning: warning}
+	return messageapi.Discarded{Service: service, Outcome: messageapi.ResolvedByDiscard, Warning: warning}
 }

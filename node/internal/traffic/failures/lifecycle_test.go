@@ -11,22 +11,22 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
 var (
-	onlyUnresolved = api.MessageQuery{Unresolved: true}
-	onlyFailed     = api.MessageQuery{Outcome: []string{"failed"}}
+	onlyUnresolved = messageapi.MessageQuery{Unresolved: true}
+	onlyFailed     = messageapi.MessageQuery{Outcome: []string{"failed"}}
 )
 
 // expect compares the rows of a query, each as "cid outcome state attempts [resolution]".
-func (r *rig) expect(t *testing.T, q api.MessageQuery, want ...string) {
+func (r *rig) expect(t *testing.T, q messageapi.MessageQuery, want ...string) {
 	t.Helper()
 	var got []string
 	for _, m := range r.list(t, q) {
@@ -74,33 +74,33 @@ func TestResendResolves(t *testing.T) {
 	inThePast(one)
 	one.record(t, "a", fail)
 	one.record(t, "b", fail)
-	a := idsOf(two.list(t, api.MessageQuery{CID: "a"}))
+	a := idsOf(two.list(t, messageapi.MessageQuery{CID: "a"}))
 
 	one.fails = service.Errorf(500, "internal", "still broken")
-	two.resend(t, api.Resend{IDs: a, Key: "1"})
+	two.resend(t, messageapi.Resend{IDs: a, Key: "1"})
 	one.waitFlushed(t)
 	two.expect(t, onlyUnresolved, "b failed failed 1", "a failed failed 2")
 
 	one.fails = nil
-	first, err := two.Resend(t.Context(), api.Resend{IDs: a, Key: "2"}, "ann", content.Permission{})
+	first, err := two.Resend(t.Context(), messageapi.Resend{IDs: a, Key: "2"}, "ann", content.Permission{})
 	if err != nil || first.Items[0].Outcome != "done" || first.Items[0].Resolved {
 		t.Fatalf("resend: %+v, %v", first, err)
 	}
 	one.waitFlushed(t)
 	two.expect(t, onlyUnresolved, "b failed failed 1")
-	for _, q := range []api.MessageQuery{{}, onlyFailed, {Limit: 1}} {
+	for _, q := range []messageapi.MessageQuery{{}, onlyFailed, {Limit: 1}} {
 		two.expect(t, q, "b failed failed 1", "a failed resolved 3 resent")
 	}
-	if r := two.list(t, api.MessageQuery{CID: "a"})[0].Resolution; r.CID != first.Items[0].CID || r.By != "ann" {
+	if r := two.list(t, messageapi.MessageQuery{CID: "a"})[0].Resolution; r.CID != first.Items[0].CID || r.By != "ann" {
 		t.Errorf("the resolution %+v does not link the resend", r)
 	}
 
-	for _, in := range []api.Resend{{IDs: a, SkipResolved: true, Key: "3"}, {IDs: []string{"a"}, Key: "4"}} {
+	for _, in := range []messageapi.Resend{{IDs: a, SkipResolved: true, Key: "3"}, {IDs: []string{"a"}, Key: "4"}} {
 		if got := two.resend(t, in); len(got) != 1 || !strings.HasPrefix(got[0], "skipped it is already resolved") || one.callCount() != 2 {
 			t.Errorf("%+v: %q after %d calls, want a skip", in, got, one.callCount())
 		}
 	}
-	repeat, err := two.Resend(t.Context(), api.Resend{IDs: a, Key: "5"}, "ann", content.Permission{})
+	repeat, err := two.Resend(t.Context(), messageapi.Resend{IDs: a, Key: "5"}, "ann", content.Permission{})
 	if err != nil || !repeat.Items[0].Resolved || !strings.Contains(repeat.Items[0].Warning, "already resolved: resent") || one.callCount() != 3 {
 		t.Errorf("a repeat by id returned %+v, %v, want a call and a warning", repeat, err)
 	}
@@ -118,25 +118,25 @@ func TestAttemptsAcrossNodes(t *testing.T) {
 	two.expect(t, onlyFailed, "first failed retrying 12")
 	two.expect(t, onlyUnresolved)
 	early := idsOf(one.list(t, onlyFailed))
-	if got := one.resend(t, api.Resend{IDs: early}); len(got) != 1 || !strings.Contains(got[0], "still being retried") {
+	if got := one.resend(t, messageapi.Resend{IDs: early}); len(got) != 1 || !strings.Contains(got[0], "still being retried") {
 		t.Errorf("a resend during the retries: %q", got)
 	}
 
 	two.record(t, "second", fail, fileAttempt(1, false))
 	one.expect(t, onlyUnresolved, "second failed failed 13")
 	two.record(t, "moved back", fileAttempt(1, false), func(e *trace.Exchange) { e.Redelivered = true })
-	one.expect(t, api.MessageQuery{}, "moved back done resolved 14 retried")
+	one.expect(t, messageapi.MessageQuery{}, "moved back done resolved 14 retried")
 	one.expect(t, onlyFailed, "second failed resolved 14 retried")
-	one.expect(t, api.MessageQuery{Node: "one"}, "first failed resolved 14 retried")
+	one.expect(t, messageapi.MessageQuery{Node: "one"}, "first failed resolved 14 retried")
 	one.clock.add(3 * time.Hour)
-	if got := one.resend(t, api.Resend{Query: &api.MessageQuery{Service: "orders"}}); len(got) != 0 {
+	if got := one.resend(t, messageapi.Resend{Query: &messageapi.MessageQuery{Service: "orders"}}); len(got) != 0 {
 		t.Errorf("a resend by service repeats the resolved message: %q", got)
 	}
 
 	two.record(t, "again", fail, fileAttempt(1, false))
 	one.expect(t, onlyUnresolved, "again failed failed 15")
 	both := slices.Concat(early, idsOf(one.list(t, onlyUnresolved)))
-	if got := one.resend(t, api.Resend{IDs: both, Key: "k"}); !slices.Equal(got, []string{"done", "done"}) || one.callCount() != 0 || two.callCount() != 1 {
+	if got := one.resend(t, messageapi.Resend{IDs: both, Key: "k"}); !slices.Equal(got, []string{"done", "done"}) || one.callCount() != 0 || two.callCount() != 1 {
 		t.Errorf("two attempts at one message: %q after %d and %d calls, want one call on the last node", got, one.callCount(), two.callCount())
 	}
 }
@@ -176,7 +176,7 @@ func TestJobAttempts(t *testing.T) {
 	r.runs.set(odb.RunDone) // on a node that is unavailable
 	r.expect(t, onlyFailed, "cid2 failed resolved 2 retried")
 	r.runs.set(odb.RunFailed)
-	if got := r.resend(t, api.Resend{Query: &onlyUnresolved}); !slices.Equal(got, []string{"done"}) {
+	if got := r.resend(t, messageapi.Resend{Query: &onlyUnresolved}); !slices.Equal(got, []string{"done"}) {
 		t.Fatalf("resend: %q", got)
 	}
 	if got := r.calls[0].Job; got.Run != job.Run || !got.Planned.Equal(job.Planned) || got.Origin != job.Origin {
@@ -187,7 +187,7 @@ func TestJobAttempts(t *testing.T) {
 
 func (r *rig) discarded(t *testing.T, ids ...string) (out []string) {
 	t.Helper()
-	got, err := r.Discard(t.Context(), api.Discard{IDs: ids}, "ann", content.Permission{})
+	got, err := r.Discard(t.Context(), messageapi.Discard{IDs: ids}, "ann", content.Permission{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -207,17 +207,17 @@ func TestDiscard(t *testing.T) {
 	one.record(t, "b", fail)
 	one.record(t, "well")
 	one.clock.add(48 * time.Hour) // the action result goes into a new file that has no messages
-	well := idsOf(two.list(t, api.MessageQuery{CID: "well"}))[0]
+	well := idsOf(two.list(t, messageapi.MessageQuery{CID: "well"}))[0]
 	got := two.discarded(t, "a", "a", well, "", "unknown")
 	for i, want := range []string{"discarded", "discarded", "skipped it has already succeeded", "skipped", "skipped"} {
 		if len(got) != 5 || !strings.HasPrefix(got[i], want) {
 			t.Fatalf("discard: %q, want %q at %d", got, want, i)
 		}
 	}
-	if _, err := two.Discard(t.Context(), api.Discard{}, "ann", content.Permission{}); odb.KindOf(err) != odb.Invalid {
+	if _, err := two.Discard(t.Context(), messageapi.Discard{}, "ann", content.Permission{}); odb.KindOf(err) != odb.Invalid {
 		t.Errorf("discard without ids: %v", err)
 	}
-	if got := two.resend(t, api.Resend{Query: &api.MessageQuery{CID: "a"}}); len(got) != 0 || one.callCount() != 0 {
+	if got := two.resend(t, messageapi.Resend{Query: &messageapi.MessageQuery{CID: "a"}}); len(got) != 0 || one.callCount() != 0 {
 		t.Errorf("a resend by query processes the discarded message: %q", got)
 	}
 	one.stop()
@@ -244,10 +244,10 @@ func TestConcurrentResends(t *testing.T) {
 	r.record(t, "a", fail)
 	var first sync.WaitGroup
 	first.Go(func() {
-		_, _ = r.Resend(t.Context(), api.Resend{IDs: []string{"a"}, Key: "ann"}, "ann", content.Permission{})
+		_, _ = r.Resend(t.Context(), messageapi.Resend{IDs: []string{"a"}, Key: "ann"}, "ann", content.Permission{})
 	})
 	<-b.entered
-	got := append(r.resend(t, api.Resend{Query: &onlyUnresolved, Key: "bob"}), r.discarded(t, "a")...)
+	got := append(r.resend(t, messageapi.Resend{Query: &onlyUnresolved, Key: "bob"}), r.discarded(t, "a")...)
 	close(b.release)
 	first.Wait()
 	if want := "skipped " + errBusy.Error(); !slices.Equal(got, []string{want, want}) {
@@ -262,7 +262,7 @@ func TestQueryRepeatsSuccessOnce(t *testing.T) {
 	inThePast(r)
 	r.record(t, "a")
 	for _, key := range []string{"1", "2"} {
-		r.resend(t, api.Resend{Query: &api.MessageQuery{Outcome: []string{"done"}}, Key: key})
+		r.resend(t, messageapi.Resend{Query: &messageapi.MessageQuery{Outcome: []string{"done"}}, Key: key})
 	}
 	if r.callCount() != 1 {
 		t.Errorf("the service was called %d times, want once", r.callCount())

@@ -7,12 +7,12 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -27,9 +27,9 @@ type Config struct {
 	Log         *slog.Logger
 
 	// CheckResend returns what a resend may repeat, or an error if it must wait. It can be nil.
-	CheckResend func(ctx context.Context, m api.Message, bulk bool) (string, error)
+	CheckResend func(ctx context.Context, m messageapi.Message, bulk bool) (string, error)
 	// CheckOriginal returns a warning, or an error if a message must not be resent unchanged. It can be nil.
-	CheckOriginal func(ctx context.Context, m api.Message) (string, error)
+	CheckOriginal func(ctx context.Context, m messageapi.Message) (string, error)
 	// LastWrite returns when an integration read the latest input that may have overwritten data. found is false for
 	// any other package, and logged if a resend is not known to compare keys. It can be nil.
 	LastWrite func(ctx context.Context, integration string) (last time.Time, found, logged bool, err error)
@@ -55,7 +55,7 @@ func (f *Manager) Handle(mux *http.ServeMux) {
 	resend := peer.Take(func(ctx context.Context, req actionRequest) (resendResponse, error) {
 		return f.resendOne(ctx, req), nil
 	})
-	discard := peer.Take(func(ctx context.Context, req actionRequest) (api.Discarded, error) {
+	discard := peer.Take(func(ctx context.Context, req actionRequest) (messageapi.Discarded, error) {
 		return f.discardOne(ctx, req), nil
 	})
 	mux.Handle("POST "+resendPath, resend)
@@ -67,6 +67,6 @@ func (f *Manager) Handle(mux *http.ServeMux) {
 }
 
 // List is [messagelog.Log.List], for callers that look up the messages that they resend.
-func (f *Manager) List(ctx context.Context, q api.MessageQuery, permission content.Permission) (api.Messages, error) {
+func (f *Manager) List(ctx context.Context, q messageapi.MessageQuery, permission content.Permission) (messageapi.Messages, error) {
 	return f.log.List(ctx, q, permission)
 }

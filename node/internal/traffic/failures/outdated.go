@@ -8,11 +8,11 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
@@ -37,7 +37,7 @@ func markHeld(found *resumable.Resend, e *trace.Exchange, err error) error {
 }
 
 // reportOutdated adds what an integration has found out about the age of the records that it was resent.
-func (r *resend) reportOutdated(found *resumable.Resend, out *api.Resent) {
+func (r *resend) reportOutdated(found *resumable.Resend, out *messageapi.Resent) {
 	out.Outdated = int(found.Outdated.Load())
 	if out.Outdated == 0 {
 		return
@@ -55,7 +55,7 @@ func (r *resend) reportOutdated(found *resumable.Resend, out *api.Resent) {
 
 // laterInputWarnings is for a dry run, which maps no record and therefore knows no key. read is when the service
 // read the message.
-func (f *Manager) laterInputWarnings(ctx context.Context, m api.Message, read time.Time, req actionRequest, out *api.Resent) []string {
+func (f *Manager) laterInputWarnings(ctx context.Context, m messageapi.Message, read time.Time, req actionRequest, out *messageapi.Resent) []string {
 	spec, deployed := odb.Find[*odb.ServiceSpec](f.cfg.Sender.Snapshot(), "service", m.Service)
 	if !deployed || f.cfg.LastWrite == nil {
 		return f.laterFileWarnings(ctx, m, req)
@@ -88,7 +88,7 @@ func writerOf(service, integration string) string {
 }
 
 // laterMessageWarnings is [Manager.laterInputWarnings] for a whole message. A job's run reads the current rows.
-func (f *Manager) laterMessageWarnings(ctx context.Context, m api.Message, req actionRequest, out *api.Resent) []string {
+func (f *Manager) laterMessageWarnings(ctx context.Context, m messageapi.Message, req actionRequest, out *messageapi.Resent) []string {
 	if !req.DryRun || m.Transport == messagelog.TransportScheduler {
 		return nil
 	}
@@ -97,18 +97,18 @@ func (f *Manager) laterMessageWarnings(ctx context.Context, m api.Message, req a
 
 // laterFileWarnings is for a failed file of a service that is no integration, so that the node knows no keys. It
 // applies to channels whose order matters.
-func (f *Manager) laterFileWarnings(ctx context.Context, m api.Message, req actionRequest) []string {
-	if m.Transport != messagelog.TransportFile || m.State != api.MessageFailed || req.Bulk {
+func (f *Manager) laterFileWarnings(ctx context.Context, m messageapi.Message, req actionRequest) []string {
+	if m.Transport != messagelog.TransportFile || m.State != messageapi.MessageFailed || req.Bulk {
 		return nil
 	}
 	if channel, ok := odb.Find[*odb.ChannelSpec](f.cfg.Sender.Snapshot(), "channel", m.Channel); !ok || !channel.File.OldestFirst {
 		return nil
 	}
-	later, err := f.log.ListLogged(ctx, api.MessageQuery{Channel: m.Channel, From: m.At, Outcome: []string{outcomeDone}})
+	later, err := f.log.ListLogged(ctx, messageapi.MessageQuery{Channel: m.Channel, From: m.At, Outcome: []string{outcomeDone}})
 	if err != nil {
 		return []string{"cannot check whether a later file was processed: " + err.Error()}
 	}
-	if !slices.ContainsFunc(later.Items, func(m api.Message) bool { return m.Resent == "" }) {
+	if !slices.ContainsFunc(later.Items, func(m messageapi.Message) bool { return m.Resent == "" }) {
 		return nil
 	}
 	return []string{"a later file was processed; a resend can overwrite newer values"}

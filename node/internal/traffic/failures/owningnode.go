@@ -3,9 +3,9 @@ package failures
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // owningNode is the [holder] of a message in another node's log. That node locates the message again.
@@ -22,7 +22,7 @@ func (h owningNode) resend(ctx context.Context, req actionRequest) (out resendRe
 	return out
 }
 
-func (h owningNode) discard(ctx context.Context, req actionRequest) (out api.Discarded) {
+func (h owningNode) discard(ctx context.Context, req actionRequest) (out messageapi.Discarded) {
 	if err := h.log.AskOwner(ctx, h.node, discardPath, req, &out); err != nil {
 		return discardResult("", "", err)
 	}

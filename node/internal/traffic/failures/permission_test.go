@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -40,16 +40,16 @@ func TestSelectionSearchesContentOnlyWithPermission(t *testing.T) {
 		"field without permission": {search: "number=40", denied: true},
 		"error without permission": {search: "no such order", want: 12},
 	} {
-		got, err := r.Resend(t.Context(), api.Resend{Query: &api.MessageQuery{Search: c.search}, DryRun: true}, "ann", c.by)
+		got, err := r.Resend(t.Context(), messageapi.Resend{Query: &messageapi.MessageQuery{Search: c.search}, DryRun: true}, "ann", c.by)
 		if len(got.Items) != c.want || (err != nil) != c.denied || c.denied && odb.KindOf(err) != odb.Denied {
 			t.Errorf("%s: got %d messages and %v, want %d, denied: %t", name, len(got.Items), err, c.want, c.denied)
 		}
 	}
-	byText := api.Discard{Query: &api.MessageQuery{Search: "łódź"}}
+	byText := messageapi.Discard{Query: &messageapi.MessageQuery{Search: "łódź"}}
 	if got, err := r.Discard(t.Context(), byText, "ann", content.Permission{}); err != nil || len(got.Items) != 0 {
 		t.Errorf("a discard without permission got %+v and %v, want no messages", got.Items, err)
 	}
-	if _, err := r.Resend(t.Context(), api.Resend{IDs: []string{"cid-040"}, DryRun: true, Edit: true}, "ann", content.Permission{}); odb.KindOf(err) != odb.Denied {
+	if _, err := r.Resend(t.Context(), messageapi.Resend{IDs: []string{"cid-040"}, DryRun: true, Edit: true}, "ann", content.Permission{}); odb.KindOf(err) != odb.Denied {
 		t.Errorf("a correction without permission got %v, want a denial", err)
 	}
 	if got, err := r.Discard(t.Context(), byText, "ann", reader); err != nil || len(got.Items) != 12 {

@@ -6,11 +6,11 @@ import (
 	"errors"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -24,7 +24,7 @@ func (h rejectedRecord) resend(ctx context.Context, req actionRequest) resendRes
 	return h.resendWith(ctx, req, h)
 }
 
-func (h rejectedRecord) warnings(ctx context.Context, req actionRequest, out *api.Resent) []string {
+func (h rejectedRecord) warnings(ctx context.Context, req actionRequest, out *messageapi.Resent) []string {
 	warnings := h.f.mappingWarnings(h.claim.Letter, req)
 	if req.DryRun {
 		read := cmp.Or(h.claim.Record.Read, h.claim.At)

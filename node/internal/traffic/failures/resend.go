@@ -11,10 +11,11 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
-// Outcomes of a call, as in [api.Message.Outcome].
+// Outcomes of a call, as in [messageapi.Message.Outcome].
 const (
 	outcomeDone    = "done"
 	outcomeFailed  = "failed"
@@ -27,7 +28,7 @@ const (
 	outcomeWaiting = "waiting" // not attempted: a dry run, or the request ran out of time
 )
 
-// The values of [api.Resend.Version]: call the service's current code, or the code that first
+// The values of [messageapi.Resend.Version]: call the service's current code, or the code that first
 // processed the message.
 const (
 	versionCurrent  = "now"
@@ -42,20 +43,20 @@ const maxBulkMessages = 1000
 
 // Resend resends messages sequentially on behalf of an account. Messages that a query selects are
 // resent oldest first. A correction, and a query that searches content, require permission.
-func (f *Manager) Resend(ctx context.Context, in api.Resend, account string, permission content.Permission) (api.ResentMessages, error) {
+func (f *Manager) Resend(ctx context.Context, in messageapi.Resend, account string, permission content.Permission) (messageapi.ResentMessages, error) {
 	const op = "resend messages"
 	in.Version = cmp.Or(in.Version, versionCurrent)
 	switch {
 	case in.Version != versionCurrent && in.Version != versionOriginal:
-		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "version is %.50q; expected now or then", in.Version)
+		return messageapi.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "version is %.50q; expected now or then", in.Version)
 	case (len(in.IDs) > 0) == (in.Query != nil):
-		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "either ids or a query is required")
+		return messageapi.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "either ids or a query is required")
 	case len(in.IDs) > maxBulkMessages:
-		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "got %d ids; the limit is %d", len(in.IDs), maxBulkMessages)
+		return messageapi.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "got %d ids; the limit is %d", len(in.IDs), maxBulkMessages)
 	case len(in.Key) > 100:
-		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the key is %d bytes; the limit is 100", len(in.Key))
+		return messageapi.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "the key is %d bytes; the limit is 100", len(in.Key))
 	case in.OverwriteNewer && in.SkipOutdated:
-		return api.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "overwrite_newer and skip_outdated cannot be combined")
+		return messageapi.ResentMessages{}, odb.Errorf(odb.Invalid, op, "", "overwrite_newer and skip_outdated cannot be combined")
 	}
 	if in.Edit || in.Input != nil {
 		return f.correct(ctx, in, account, permission)
@@ -64,8 +65,8 @@ func (f *Manager) Resend(ctx context.Context, in api.Resend, account string, per
 }
 
 // resendAll handles a valid request to resend messages unchanged.
-func (f *Manager) resendAll(ctx context.Context, in api.Resend, account string, permission content.Permission) (api.ResentMessages, error) {
-	out := api.ResentMessages{Items: []api.Resent{}}
+func (f *Manager) resendAll(ctx context.Context, in messageapi.Resend, account string, permission content.Permission) (messageapi.ResentMessages, error) {
+	out := messageapi.ResentMessages{Items: []messageapi.Resent{}}
 	until := time.Now().Add(maxBulkDuration)
 	requests := make([]actionRequest, 0, len(in.IDs))
 	for _, id := range in.IDs {
@@ -86,14 +87,14 @@ func (f *Manager) resendAll(ctx context.Context, in api.Resend, account string, 
 		}
 		out.Next, out.Coverage = found.Next, found.Coverage
 		if in.Query.Transport != messagelog.TransportWorkflow { // otherwise, each is skipped with the reason
-			found.Items = slices.DeleteFunc(found.Items, func(m api.Message) bool { return m.Transport == messagelog.TransportWorkflow })
+			found.Items = slices.DeleteFunc(found.Items, func(m messageapi.Message) bool { return m.Transport == messagelog.TransportWorkflow })
 		}
 		requests = f.resendRequests(ctx, found.Items)
 	}
 	for i, req := range requests {
 		if ctx.Err() != nil || time.Now().After(until) {
 			for _, rest := range requests[i:] {
-				out.Items = append(out.Items, api.Resent{ID: rest.ID, Outcome: outcomeWaiting})
+				out.Items = append(out.Items, messageapi.Resent{ID: rest.ID, Outcome: outcomeWaiting})
 			}
 			break
 		}
@@ -119,11 +120,11 @@ func (f *Manager) requestsFor(ctx context.Context, id string) ([]actionRequest, 
 	if id == "" { // an empty filter would select every message
 		return []actionRequest{{}}, nil
 	}
-	found, err := f.log.Select(ctx, api.MessageQuery{CID: id, Outcome: []string{outcomeFailed, outcomeRefused}}, content.Permission{})
+	found, err := f.log.Select(ctx, messageapi.MessageQuery{CID: id, Outcome: []string{outcomeFailed, outcomeRefused}}, content.Permission{})
 	if err != nil {
 		return nil, err
 	}
-	found.Items = slices.DeleteFunc(found.Items, func(m api.Message) bool {
+	found.Items = slices.DeleteFunc(found.Items, func(m messageapi.Message) bool {
 		return m.Outcome == outcomeRefused && messagelog.RepliesToSender(m.Transport) && m.Resent+m.DeadLetter == ""
 	})
 	if requests := f.resendRequests(ctx, found.Items); len(requests) > 0 {
@@ -134,7 +135,7 @@ func (f *Manager) requestsFor(ctx context.Context, id string) ([]actionRequest, 
 
 // resendRequests builds a resend request, with SkipResolved set, for each message. Earlier releases stored
 // resends and retried job attempts as separate messages; those get no request.
-func (f *Manager) resendRequests(ctx context.Context, messages []api.Message) (requests []actionRequest) {
+func (f *Manager) resendRequests(ctx context.Context, messages []messageapi.Message) (requests []actionRequest) {
 	for _, m := range messages {
 		if m.Identity != m.ID || m.Resent == "" && !f.wasRetried(ctx, m) {
 			requests = append(requests, actionRequest{ID: m.ID, SkipResolved: true})
@@ -161,7 +162,7 @@ func (f *Manager) nodeCoverage() api.Coverage {
 // wasRetried reports whether m is a job attempt that was followed by another attempt. It is needed for
 // messages that an earlier release stored without a run ID. A job run has the correlation ID of its last
 // attempt, so m was retried if no run has m's correlation ID.
-func (f *Manager) wasRetried(ctx context.Context, m api.Message) bool {
+func (f *Manager) wasRetried(ctx context.Context, m messageapi.Message) bool {
 	if m.Transport != messagelog.TransportScheduler || m.Attempt == 0 {
 		return false
 	}
@@ -171,7 +172,7 @@ func (f *Manager) wasRetried(ctx context.Context, m api.Message) bool {
 
 // checkRepeats returns what a resend of m may do a second time, and marks out accordingly. After an error,
 // m must not be resent.
-func (f *Manager) checkRepeats(ctx context.Context, m api.Message, req actionRequest, out *api.Resent) ([]string, error) {
+func (f *Manager) checkRepeats(ctx context.Context, m messageapi.Message, req actionRequest, out *messageapi.Resent) ([]string, error) {
 	warnings, err := f.checkRestored(ctx, m, req, out)
 	if err != nil {
 		return nil, err

@@ -8,16 +8,16 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
 // resend resends messages and returns their outcomes and explanations.
-func (r *rig) resend(t *testing.T, in api.Resend) []string {
+func (r *rig) resend(t *testing.T, in messageapi.Resend) []string {
 	t.Helper()
 	got, err := r.Resend(t.Context(), in, "ann", content.Permission{})
 	if err != nil {
@@ -30,7 +30,7 @@ func (r *rig) resend(t *testing.T, in api.Resend) []string {
 	return out
 }
 
-func idsOf(all []api.Message) (ids []string) {
+func idsOf(all []messageapi.Message) (ids []string) {
 	for _, m := range all {
 		ids = append(ids, m.ID)
 	}
@@ -46,18 +46,18 @@ func TestResendIsIdempotent(t *testing.T) {
 	one, two := newRig(t, nodes[0], t.TempDir(), snap), newRig(t, nodes[1], t.TempDir(), snap)
 	one.exchange("cid", fail)
 	one.waitFlushed(t)
-	ids := idsOf(one.list(t, api.MessageQuery{}))
+	ids := idsOf(one.list(t, messageapi.MessageQuery{}))
 	var wg sync.WaitGroup
 	for i := range 8 {
 		wg.Go(func() {
-			_, _ = []*rig{one, two}[i%2].Resend(t.Context(), api.Resend{IDs: ids, Key: "click"}, "ann", content.Permission{})
+			_, _ = []*rig{one, two}[i%2].Resend(t.Context(), messageapi.Resend{IDs: ids, Key: "click"}, "ann", content.Permission{})
 		})
 	}
 	wg.Wait()
 	if n := one.callCount(); n != 1 || two.callCount() != 0 {
 		t.Fatalf("the service was called %d times", n)
 	}
-	if got := two.resend(t, api.Resend{IDs: ids, Key: "click"}); !slices.Equal(got, []string{"done"}) || one.callCount() != 1 {
+	if got := two.resend(t, messageapi.Resend{IDs: ids, Key: "click"}); !slices.Equal(got, []string{"done"}) || one.callCount() != 1 {
 		t.Errorf("who asks again is told %q", got)
 	}
 	c := one.calls[0]
@@ -65,14 +65,14 @@ func TestResendIsIdempotent(t *testing.T) {
 		t.Errorf("the call is %+v", c)
 	}
 	one.waitFlushed(t)
-	if got := one.list(t, api.MessageQuery{CID: c.CID}); len(got) != 1 || got[0].Resent != "cid" {
+	if got := one.list(t, messageapi.MessageQuery{CID: c.CID}); len(got) != 1 || got[0].Resent != "cid" {
 		t.Errorf("the new message does not tell what it repeats: %+v", got)
 	}
-	if got := two.resend(t, api.Resend{IDs: ids, Key: "another click"}); !slices.Equal(got, []string{"done"}) || one.callCount() != 2 {
+	if got := two.resend(t, messageapi.Resend{IDs: ids, Key: "another click"}); !slices.Equal(got, []string{"done"}) || one.callCount() != 2 {
 		t.Errorf("who wants it again is told %q", got)
 	}
 	nodes[0].Off.Store(true)
-	if got := two.resend(t, api.Resend{IDs: ids, Key: "third"}); len(got) != 1 || !strings.HasPrefix(got[0], "skipped one, which has the message, did not respond") {
+	if got := two.resend(t, messageapi.Resend{IDs: ids, Key: "third"}); len(got) != 1 || !strings.HasPrefix(got[0], "skipped one, which has the message, did not respond") {
 		t.Errorf("while its node is down: %q", got)
 	}
 }
@@ -87,11 +87,11 @@ func TestResendByCorrelationID(t *testing.T) {
 		one.exchange(cid, fail)
 		one.clock.add(time.Second)
 		one.waitFlushed(t)
-		if got := one.resend(t, api.Resend{IDs: []string{cid}, Key: "click " + cid}); !slices.Equal(got, []string{"done"}) || one.callCount() != before+1 {
+		if got := one.resend(t, messageapi.Resend{IDs: []string{cid}, Key: "click " + cid}); !slices.Equal(got, []string{"done"}) || one.callCount() != before+1 {
 			t.Errorf("%s: %q, and the service was called %d times", cid, got, one.callCount()-before)
 		}
 	}
-	if got := one.resend(t, api.Resend{IDs: []string{"nothing"}}); len(got) != 1 || !strings.Contains(got[0], "not a message id") {
+	if got := one.resend(t, messageapi.Resend{IDs: []string{"nothing"}}); len(got) != 1 || !strings.Contains(got[0], "not a message id") {
 		t.Errorf("an unknown one: %q", got)
 	}
 }
@@ -108,14 +108,14 @@ func TestResendFilter(t *testing.T) {
 	}
 	r.clock.add(time.Second)
 	r.waitFlushed(t)
-	q := &api.MessageQuery{Service: "orders", Limit: 3}
-	if got := r.resend(t, api.Resend{Query: q, DryRun: true}); !slices.Equal(got, []string{"waiting", "waiting", "waiting"}) || r.callCount() != 0 {
+	q := &messageapi.MessageQuery{Service: "orders", Limit: 3}
+	if got := r.resend(t, messageapi.Resend{Query: q, DryRun: true}); !slices.Equal(got, []string{"waiting", "waiting", "waiting"}) || r.callCount() != 0 {
 		t.Errorf("a dry run tells %q", got)
 	}
 	r.fails = service.Errorf(500, "internal", "still broken")
 	var was []string
 	for range 10 {
-		got, err := r.Resend(t.Context(), api.Resend{Query: q, Key: "k"}, "ann", content.Permission{})
+		got, err := r.Resend(t.Context(), messageapi.Resend{Query: q, Key: "k"}, "ann", content.Permission{})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -133,10 +133,10 @@ func TestResendFilter(t *testing.T) {
 	}
 	r.fails = nil
 	q.After, q.Limit = "", 100
-	if got := r.resend(t, api.Resend{Query: q, Key: "mended"}); !slices.Equal(got, []string{"done", "done", "done", "done"}) {
+	if got := r.resend(t, messageapi.Resend{Query: q, Key: "mended"}); !slices.Equal(got, []string{"done", "done", "done", "done"}) {
 		t.Errorf("after it was mended: %q", got)
 	}
-	if got := r.resend(t, api.Resend{Query: q, Key: "once more"}); len(got) != 0 {
+	if got := r.resend(t, messageapi.Resend{Query: q, Key: "once more"}); len(got) != 0 {
 		t.Errorf("once more: %q", got)
 	}
 }
@@ -147,34 +147,34 @@ func TestSkippedResendReportsTheReason(t *testing.T) {
 	for name, c := range map[string]struct {
 		monitoring string
 		change     func(*trace.Exchange)
-		in         api.Resend
+		in         messageapi.Resend
 		want       string
 	}{
-		"went well":    {`{}`, nil, api.Resend{}, "skipped its input was not stored"},
-		"left out":     {`{"messages":{"redact":["IBAN"]}}`, fail, api.Resend{}, "skipped some of its fields were redacted"},
-		"code is away": {`{}`, func(e *trace.Exchange) { fail(e); e.Version = "abc" }, api.Resend{Version: "then"}, "skipped the code abc of orders was removed"},
+		"went well":    {`{}`, nil, messageapi.Resend{}, "skipped its input was not stored"},
+		"left out":     {`{"messages":{"redact":["IBAN"]}}`, fail, messageapi.Resend{}, "skipped some of its fields were redacted"},
+		"code is away": {`{}`, func(e *trace.Exchange) { fail(e); e.Version = "abc" }, messageapi.Resend{Version: "then"}, "skipped the code abc of orders was removed"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, c.monitoring))
 			r.exchange("cid", c.change)
 			r.waitFlushed(t)
-			c.in.IDs = idsOf(r.list(t, api.MessageQuery{}))
+			c.in.IDs = idsOf(r.list(t, messageapi.MessageQuery{}))
 			if got := r.resend(t, c.in); len(got) != 1 || !strings.HasPrefix(got[0], c.want) {
 				t.Errorf("told is %q, not %q", got, c.want)
 			}
 		})
 	}
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`))
-	for name, in := range map[string]api.Resend{
-		"nothing": {}, "both": {IDs: []string{"a"}, Query: &api.MessageQuery{}}, "version": {IDs: []string{"a"}, Version: "old"},
+	for name, in := range map[string]messageapi.Resend{
+		"nothing": {}, "both": {IDs: []string{"a"}, Query: &messageapi.MessageQuery{}}, "version": {IDs: []string{"a"}, Version: "old"},
 		"many": {IDs: make([]string, 1001)}, "long key": {IDs: []string{"a"}, Key: strings.Repeat("k", 101)},
 	} {
 		if _, err := r.Resend(t.Context(), in, "ann", content.Permission{}); odb.KindOf(err) != odb.Invalid {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	if got := r.resend(t, api.Resend{IDs: []string{"nonsense", "1abc-000000"}}); len(got) != 2 || !strings.Contains(got[0], "not a message id") || !strings.Contains(got[1], "not found on any node") {
+	if got := r.resend(t, messageapi.Resend{IDs: []string{"nonsense", "1abc-000000"}}); len(got) != 2 || !strings.Contains(got[0], "not a message id") || !strings.Contains(got[1], "not found on any node") {
 		t.Errorf("of unknown messages is told %q", got)
 	}
 }
@@ -193,7 +193,7 @@ func TestLastAttempt(t *testing.T) {
 	}
 	r.clock.add(time.Millisecond)
 	r.waitFlushed(t)
-	if got := r.resend(t, api.Resend{Query: &api.MessageQuery{}}); len(got) != 1 || r.callCount() != 1 {
+	if got := r.resend(t, messageapi.Resend{Query: &messageapi.MessageQuery{}}); len(got) != 1 || r.callCount() != 1 {
 		t.Errorf("three attempts at one message are sent %d times: %q", r.callCount(), got)
 	}
 	if m := r.calls[0].Message; m == nil || m.ID != "a.csv" || m.Source != "channel-0" {
@@ -212,7 +212,7 @@ func TestRefusedBody(t *testing.T) {
 		e.Input, e.InputType, e.Output = []byte("name,amount\nAda,5\n"), "text/csv", nil
 	})
 	r.waitFlushed(t)
-	if got := r.resend(t, api.Resend{IDs: idsOf(r.list(t, api.MessageQuery{}))}); !slices.Equal(got, []string{"done"}) {
+	if got := r.resend(t, messageapi.Resend{IDs: idsOf(r.list(t, messageapi.MessageQuery{}))}); !slices.Equal(got, []string{"done"}) {
 		t.Fatalf("told is %q", got)
 	}
 	if c := r.calls[0]; c.Service != "orders" || !strings.Contains(string(c.Input), `"name":"Ada"`) {
@@ -233,7 +233,7 @@ func TestFilterSelectsRefusedMessagesWithoutCaller(t *testing.T) {
 		r.clock.add(time.Millisecond)
 	}
 	r.waitFlushed(t)
-	got, err := r.Resend(t.Context(), api.Resend{Query: &api.MessageQuery{Limit: 1}}, "ada", content.Permission{})
+	got, err := r.Resend(t.Context(), messageapi.Resend{Query: &messageapi.MessageQuery{Limit: 1}}, "ada", content.Permission{})
 	if err != nil || len(got.Items) != 1 || got.Items[0].Was != "file" || r.callCount() != 1 {
 		t.Errorf("got %+v (%v) after %d calls, want only the file", got.Items, err, r.callCount())
 	}

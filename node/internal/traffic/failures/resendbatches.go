@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -36,7 +36,7 @@ func (f *Manager) isLongStream(t *messagelog.Entry) bool {
 // resendInBackground calls run in a goroutine, for a file whose processing may outlast
 // the request, and waits up to [batchResendWait] for the result. The resend stops at the latest when
 // its channel stops. unlock is called when the resend has finished.
-func resendInBackground(ctx context.Context, run func(context.Context, *api.Resent) error, out *api.Resent, unlock func()) error {
+func resendInBackground(ctx context.Context, run func(context.Context, *messageapi.Resent) error, out *messageapi.Resent, unlock func()) error {
 	result, finished := *out, make(chan error, 1)
 	go func() {
 		err := run(context.WithoutCancel(ctx), &result)

@@ -10,10 +10,11 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/peering/peer/peertest"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // A bulk action does not load the messages that are already resolved. Each load asks every node for a history.
@@ -45,14 +46,14 @@ func TestBulkActionsSkipResolvedMessages(t *testing.T) {
 			}
 			resend := func(key string, limit int) {
 				t.Helper()
-				got := one.resend(t, api.Resend{Query: &api.MessageQuery{Service: "orders", Limit: limit}, Key: key})
+				got := one.resend(t, messageapi.Resend{Query: &messageapi.MessageQuery{Service: "orders", Limit: wire.Limit(limit)}, Key: key})
 				if !slices.Equal(got, slices.Repeat([]string{"done"}, limit)) {
 					t.Fatalf("the resend %s returned %q; want %d successes", key, got, limit)
 				}
 			}
 			discard := func(limit int) {
 				t.Helper()
-				got, err := one.Discard(t.Context(), api.Discard{Query: &api.MessageQuery{Service: "orders", Limit: limit}}, "ann", content.Permission{})
+				got, err := one.Discard(t.Context(), messageapi.Discard{Query: &messageapi.MessageQuery{Service: "orders", Limit: wire.Limit(limit)}}, "ann", content.Permission{})
 				if err != nil || len(got.Items) != limit {
 					t.Fatalf("the discard returned %+v, %v; want %d messages", got, err, limit)
 				}
@@ -94,7 +95,7 @@ func TestResendSelectsReopenedMessage(t *testing.T) {
 			e.Source = "file"
 		})
 		one.clock.add(time.Second)
-		if got := one.resend(t, api.Resend{Query: &api.MessageQuery{CID: "first"}, Key: cid}); !slices.Equal(got, []string{"done"}) {
+		if got := one.resend(t, messageapi.Resend{Query: &messageapi.MessageQuery{CID: "first"}, Key: cid}); !slices.Equal(got, []string{"done"}) {
 			t.Fatalf("after the %s delivery, the resend returned %q", cid, got)
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
 )
 
@@ -17,7 +17,7 @@ var errRestored = errors.New(restoredWarning + "; check the receiver, then disca
 
 // checkRestored holds back an unresolved message whose later resends and progress a restore may have lost, and marks
 // out accordingly. Any service can have an effect that must not repeat.
-func (f *Manager) checkRestored(ctx context.Context, m api.Message, req actionRequest, out *api.Resent) (warnings []string, _ error) {
+func (f *Manager) checkRestored(ctx context.Context, m messageapi.Message, req actionRequest, out *messageapi.Resent) (warnings []string, _ error) {
 	if f.cfg.RestoredAt == nil || out.Resolved {
 		return nil, nil
 	}
@@ -25,7 +25,7 @@ func (f *Manager) checkRestored(ctx context.Context, m api.Message, req actionRe
 	if err != nil && m.DeadLetter != "" { // other messages can be resent while the ODB is unavailable
 		return nil, fmt.Errorf("cannot check whether it predates a restore; try again when the ODB is available: %w", err)
 	}
-	wasSentAnyway := slices.ContainsFunc(m.History, func(a api.MessageAttempt) bool { return a.Resend })
+	wasSentAnyway := slices.ContainsFunc(m.History, func(a messageapi.MessageAttempt) bool { return a.Resend })
 	lacksProgress := m.Code == todoapi.CodeRestored && !wasSentAnyway
 	if !m.At.Before(restoredAt) && !lacksProgress {
 		return nil, nil

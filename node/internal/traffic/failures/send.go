@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/peering/member"
@@ -15,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
@@ -98,7 +98,7 @@ func (f *Manager) usesPGP(t *messagelog.Entry) bool {
 // send calls the service of a message again and writes the result to out. originalVersion selects the
 // version of the code that first processed the message. If send returns an error, the service was not
 // called.
-func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out *api.Resent) error {
+func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out *messageapi.Resent) error {
 	invoker := s.Invoker
 	if r.Transport == connector.TransportLateAck {
 		invoker = hl7Resender{connection: r.Source, with: s.InvokerWith}
@@ -111,7 +111,7 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 		invoker = before
 	}
 	resolution := r.Message.Resolution
-	unprocessed := resolution != nil && (resolution.How == api.ResolvedByDiscard || resolution.How == base.ResolvedByPurge)
+	unprocessed := resolution != nil && (resolution.How == messageapi.ResolvedByDiscard || resolution.How == base.ResolvedByPurge)
 	request := &resumable.Resend{Failed: r.Message.At, Code: r.Message.Code, SkipOutdated: r.skipOutdated, BeforeSend: r.beforeSend, Replay: r.replay}
 	ctx = resumable.With(ctx, r.call, &resumable.Run{Repeat: skipReason(r.Entry) != "" && !unprocessed, Resend: request})
 	called, input, editedBody := false, r.Input, []byte(nil)
@@ -183,7 +183,7 @@ func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, request
 
 // setResendResult writes the outcome of a call to out. A status of 400 or above is unsuccessful even
 // if the service returned no error.
-func setResendResult(out *api.Resent, c *service.Call, err error) {
+func setResendResult(out *messageapi.Resent, c *service.Call, err error) {
 	out.Service, out.Outcome, out.Error, out.Status = c.Service, outcomeDone, "", cmp.Or(c.Reply.Status, http.StatusOK)
 	switch {
 	case err != nil:

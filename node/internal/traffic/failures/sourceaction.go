@@ -6,13 +6,13 @@ import (
 	"fmt"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // A channel with a single consumer has its source open on one node, which need not be the node
@@ -57,12 +57,12 @@ type sourceRequest struct {
 // sourceResult is the response to a [sourceRequest]. Standby means that the responding node does not
 // consume the channel.
 type sourceResult struct {
-	Standby  bool       `json:"standby,omitempty"`
-	Found    bool       `json:"dead,omitempty"` // the source had the failed message
-	Error    string     `json:"error,omitempty"`
-	Resent   api.Resent `json:"resent,omitzero"`
-	Content  []byte     `json:"content,omitempty"`
-	Warnings []string   `json:"warnings,omitempty"`
+	Standby  bool              `json:"standby,omitempty"`
+	Found    bool              `json:"dead,omitempty"` // the source had the failed message
+	Error    string            `json:"error,omitempty"`
+	Resent   messageapi.Resent `json:"resent,omitzero"`
+	Content  []byte            `json:"content,omitempty"`
+	Warnings []string          `json:"warnings,omitempty"`
 
 	SkipsOutdated bool `json:"skips_outdated,omitempty"` // see [resendResponse]
 }
@@ -115,7 +115,7 @@ func (f *Manager) callConsumerNode(ctx context.Context, action string, t *messag
 
 // send runs [Sender.send] locally, or on the node that has the message's source open if the input must
 // come from that source.
-func (f *Manager) send(ctx context.Context, r *resend, originalVersion bool, out *api.Resent) error {
+func (f *Manager) send(ctx context.Context, r *resend, originalVersion bool, out *messageapi.Resent) error {
 	if r.consumerNode == nil || !r.fromSource {
 		return f.cfg.Sender.send(ctx, r, originalVersion, out)
 	}
@@ -150,12 +150,12 @@ func (f *Manager) localSourceAction(ctx context.Context, req sourceRequest) (res
 	case actionCheck:
 		result.Found, err = sources.IsDead(ctx, req.Channel, req.MessageID)
 	case actionRead:
-		result.Content, err = sources.ReadDead(ctx, req.Channel, req.MessageID, api.MaxCorrection)
+		result.Content, err = sources.ReadDead(ctx, req.Channel, req.MessageID, messageapi.MaxCorrection)
 	case actionDiscard:
 		result.Found, err = sources.Discard(context.WithoutCancel(ctx), req.Channel, req.MessageID)
 	case actionResend, actionCorrect:
 		failed := &messagelog.Entry{
-			Message: api.Message{Identity: req.Identity, At: req.Failed, Code: req.Code}, CID: req.FailedCID,
+			Message: messageapi.Message{Identity: req.Identity, At: req.Failed, Code: req.Code}, CID: req.FailedCID,
 			Transport: req.Transport, Channel: req.Channel, Source: req.MessageID, Service: req.Service, Version: req.Version,
 		}
 		r := &resend{

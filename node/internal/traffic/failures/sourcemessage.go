@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // sourceMessage is the [holder] of a message that a channel consumed from another system, such as a folder. That
@@ -24,12 +24,12 @@ func (h sourceMessage) resend(ctx context.Context, req actionRequest) resendResp
 
 // discard removes the message from its source and then records that. Because the record is written last, an
 // interrupted discard can be completed by repeating the request.
-func (h sourceMessage) discard(ctx context.Context, req actionRequest) api.Discarded {
+func (h sourceMessage) discard(ctx context.Context, req actionRequest) messageapi.Discarded {
 	ctx = context.WithoutCancel(ctx)
 	_, unlock, err := h.lock("")
 	defer unlock()
 	removed, warning := false, ""
-	if err == nil && h.t.Message.State != api.MessageDone {
+	if err == nil && h.t.Message.State != messageapi.MessageDone {
 		removed, warning, err = h.remove(ctx)
 	}
 	if err == nil {
@@ -60,7 +60,7 @@ func (h sourceMessage) prepare(ctx context.Context, r *resend) (err error) {
 	case errors.Is(err, errors.ErrUnsupported):
 	case err != nil:
 		return err
-	case t.Message.State == api.MessageRetrying:
+	case t.Message.State == messageapi.MessageRetrying:
 		return errRetrying
 	case skipReason(t) == "":
 		return errors.New("its source no longer has it among the failed messages: it was moved or removed; discard the message if it needs no further action")

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 var (
@@ -32,7 +32,7 @@ func (h storedAttempt) resend(ctx context.Context, req actionRequest) resendResp
 	return h.resendWith(ctx, req, h.prepare)
 }
 
-func (h storedAttempt) discard(ctx context.Context, req actionRequest) api.Discarded {
+func (h storedAttempt) discard(ctx context.Context, req actionRequest) messageapi.Discarded {
 	_, unlock, err := h.lock("")
 	defer unlock()
 	if err == nil {
@@ -44,7 +44,7 @@ func (h storedAttempt) discard(ctx context.Context, req actionRequest) api.Disca
 // prepare checks that the stored copy is complete.
 func (h storedAttempt) prepare(_ context.Context, r *resend) error {
 	switch {
-	case h.t.Message.State == api.MessageRetrying:
+	case h.t.Message.State == messageapi.MessageRetrying:
 		return errRetrying
 	case h.f.usesPGP(h.t):
 		return errors.New("its channel checks each file with PGP, and the source no longer has this one; to repeat it, copy it into the watched folder again")
@@ -67,11 +67,11 @@ func (h storedAttempt) resendWith(ctx context.Context, req actionRequest, prepar
 	if earlier.SameKey.CID != "" {
 		return resendResponse{Resent: earlier.SameKey}
 	}
-	out := resendResponse{Resent: api.Resent{ID: req.ID, Outcome: outcomeSkipped, Was: t.CID, Service: t.Service, Resolved: skipReason(t) != ""}}
+	out := resendResponse{Resent: messageapi.Resent{ID: req.ID, Outcome: outcomeSkipped, Was: t.CID, Service: t.Service, Resolved: skipReason(t) != ""}}
 	if req.DryRun {
 		out.Message = &t.Message
 	}
-	run := func(ctx context.Context, result *api.Resent) error {
+	run := func(ctx context.Context, result *messageapi.Resent) error {
 		return f.resendLocked(ctx, t, req, result, prepare)
 	}
 	switch {
@@ -93,7 +93,7 @@ func (h storedAttempt) resendWith(ctx context.Context, req actionRequest, prepar
 
 // resendLocked resends t and writes the result to out. If it returns an error, the service was not
 // called. The caller holds the lock on t.
-func (f *Manager) resendLocked(ctx context.Context, t *messagelog.Entry, req actionRequest, out *api.Resent, prepare prepareFunc) error {
+func (f *Manager) resendLocked(ctx context.Context, t *messagelog.Entry, req actionRequest, out *messageapi.Resent, prepare prepareFunc) error {
 	correction, err := f.correctionOf(ctx, t, req, out)
 	if err != nil {
 		return err
@@ -147,14 +147,14 @@ func prepareResend(ctx context.Context, t *messagelog.Entry, prepare prepareFunc
 // stopped that no source will deliver it again.
 func (h storedAttempt) saveDiscard(ctx context.Context, req actionRequest, removed, stopped bool) error {
 	switch m := h.t.Message; {
-	case m.Resolved && (removed || m.Resolution.How == api.ResolvedByDiscard):
+	case m.Resolved && (removed || m.Resolution.How == messageapi.ResolvedByDiscard):
 		return nil
 	case skipReason(h.t) != "":
 		return errors.New(skipReason(h.t))
-	case m.State == api.MessageRetrying && !stopped:
+	case m.State == messageapi.MessageRetrying && !stopped:
 		return errRetrying
 	}
-	if err := h.f.log.SaveAction(ctx, h.t, req.action(api.Resent{ID: h.t.Message.ID, Outcome: api.ResolvedByDiscard})); err != nil {
+	if err := h.f.log.SaveAction(ctx, h.t, req.action(messageapi.Resent{ID: h.t.Message.ID, Outcome: messageapi.ResolvedByDiscard})); err != nil {
 		return fmt.Errorf("record the discard: %w", err)
 	}
 	return nil
@@ -171,8 +171,8 @@ func (h storedAttempt) lock(idempotencyKey string) (earlier messagelog.ActionHis
 		}
 	}
 	earlier, err = h.f.log.Actions(h.t, idempotencyKey)
-	if earlier.Resolution != nil && !m.Resolved && m.State != api.MessageDone {
-		m.State, m.Resolved, m.Resolution = api.MessageResolved, true, earlier.Resolution
+	if earlier.Resolution != nil && !m.Resolved && m.State != messageapi.MessageDone {
+		m.State, m.Resolved, m.Resolution = messageapi.MessageResolved, true, earlier.Resolution
 	}
 	if busy && err == nil {
 		err = errBusy
@@ -185,7 +185,7 @@ func (h storedAttempt) lock(idempotencyKey string) (earlier messagelog.ActionHis
 func skipReason(t *messagelog.Entry) string {
 	r := t.Message.Resolution
 	if r == nil {
-		if t.Message.State == api.MessageDone {
+		if t.Message.State == messageapi.MessageDone {
 			return "it has already succeeded"
 		}
 		return ""

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/shellword"
@@ -262,14 +262,14 @@ func (f *Floating) Problems() []odb.Problem {
 
 // View returns the floating address and the node that holds it, as far as this node knows. It
 // returns nil if no address is configured.
-func (f *Floating) View() *api.Floating {
+func (f *Floating) View() *nodeapi.Floating {
 	if !f.cfg.Address.IsValid() {
 		return nil
 	}
 	seen := f.elector.Seen()
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	out := &api.Floating{Address: f.cfg.Address.Addr().String(), Why: f.problemReason()}
+	out := &nodeapi.Floating{Address: f.cfg.Address.Addr().String(), Why: f.problemReason()}
 	holder := seen.Holder[:max(0, strings.LastIndexByte(seen.Holder, ' '))]
 	switch {
 	case f.assigned:

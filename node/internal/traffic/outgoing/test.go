@@ -9,17 +9,17 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/odb"
 )
 
 // Test opens, pings and closes a connection whose definition need not be saved. The same network restrictions
 // apply as to a saved connection. It does not affect the health or metrics of a saved connection with that
 // name.
-func (m *Manager) Test(ctx context.Context, name string, spec *odb.OutgoingSpec) api.ConnectionTest {
+func (m *Manager) Test(ctx context.Context, name string, spec *odb.OutgoingSpec) connectionapi.ConnectionTest {
 	start := time.Now()
 	limit := min(maxPing, cmp.Or(spec.Timeout.Std(), maxPing))
 	ctx, done := m.bind(ctx)
@@ -27,7 +27,7 @@ func (m *Manager) Test(ctx context.Context, name string, spec *odb.OutgoingSpec)
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	note, err := m.test(ctx, name, spec)
-	out := api.ConnectionTest{OK: err == nil, Node: m.cfg.Node, TookMS: float64(time.Since(start).Microseconds()) / 1000}
+	out := connectionapi.ConnectionTest{OK: err == nil, Node: m.cfg.Node, TookMS: float64(time.Since(start).Microseconds()) / 1000}
 	if err == nil {
 		out.Note = note
 		return out

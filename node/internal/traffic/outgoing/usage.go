@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
 )
 
@@ -73,7 +73,7 @@ func (m *Manager) usageProblems(snap *odb.Snapshot) []odb.Problem {
 		if spec, ok := odb.Find[*odb.OutgoingSpec](snap, "outgoing", name); ok {
 			reason = "the connection has type " + spec.Type + ", but code uses it as a different type: " + strings.Join(list, ", ") + "; change its type or the code"
 		}
-		problems = append(problems, odb.Problem{Kind: "outgoing", Name: name, Reason: reason, Code: api.ConditionConnectionMissing})
+		problems = append(problems, odb.Problem{Kind: "outgoing", Name: name, Reason: reason, Code: healthapi.ConditionConnectionMissing})
 	}
 	return problems
 }

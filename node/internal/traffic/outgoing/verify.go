@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/wire/connectionapi"
 )
 
 // maxVerify is the time limit of all checks together.
@@ -15,11 +15,11 @@ const maxVerify = time.Minute
 
 // Verify pings a saved connection and then runs the checks of its [connector.Verifier]. Only the
 // ping affects the connection's health.
-func (m *Manager) Verify(ctx context.Context, name string) api.Verification {
+func (m *Manager) Verify(ctx context.Context, name string) connectionapi.Verification {
 	start := time.Now()
-	out := api.Verification{Name: name, OK: true, Node: m.cfg.Node}
+	out := connectionapi.Verification{Name: name, OK: true, Node: m.cfg.Node}
 	report := func(check string, err error) {
-		result := api.VerificationCheck{Name: check, OK: err == nil}
+		result := connectionapi.VerificationCheck{Name: check, OK: err == nil}
 		if err != nil {
 			out.OK, result.Error = false, strings.TrimPrefix(shown(err), name+": ")
 			result.Cause = connector.Classify(err)

@@ -17,7 +17,6 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/connector/folder"
 	"signalbox.internal/node/internal/content"
@@ -28,6 +27,7 @@ import (
 	"signalbox.internal/node/internal/traffic/samples"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -200,7 +200,7 @@ type backlog struct {
 	ids sync.Map
 }
 
-func (b *backlog) DeferDelivery(_ context.Context, _ odb.Named[*odb.ChannelSpec], _ *service.Call, key topics.DeliveryKey) (api.Published, error) {
+func (b *backlog) DeferDelivery(_ context.Context, _ odb.Named[*odb.ChannelSpec], _ *service.Call, key topics.DeliveryKey) (topicapi.Published, error) {
 	_, duplicate := b.ids.LoadOrStore(key.ID, nil)
-	return api.Published{ID: key.ID, Duplicate: duplicate}, nil
+	return topicapi.Published{ID: key.ID, Duplicate: duplicate}, nil
 }

@@ -8,8 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/peering/peer"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -21,7 +22,7 @@ const (
 
 // Subscriptions reads the backlog of every subscription from the ODB, including orphaned backlogs, which no
 // channel consumes any longer.
-func (m *Manager) Subscriptions(ctx context.Context) ([]api.Subscription, error) {
+func (m *Manager) Subscriptions(ctx context.Context) ([]topicapi.Subscription, error) {
 	list, err := m.cfg.Store.QueueStates(ctx)
 	if err != nil {
 		return nil, err
@@ -31,7 +32,7 @@ func (m *Manager) Subscriptions(ctx context.Context) ([]api.Subscription, error)
 		return nil, err
 	}
 	routes, now := m.routes.Load(), time.Now()
-	all := []api.Subscription{}
+	all := []topicapi.Subscription{}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	for queue, state := range routes.statesOf(list) {
@@ -42,17 +43,17 @@ func (m *Manager) Subscriptions(ctx context.Context) ([]api.Subscription, error)
 		}
 		all = append(all, s)
 	}
-	slices.SortFunc(all, func(a, b api.Subscription) int {
+	slices.SortFunc(all, func(a, b topicapi.Subscription) int {
 		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Channel, b.Channel), cmp.Compare(a.ID, b.ID))
 	})
 	return all, nil
 }
 
 // describe converts the state of a queue into its API form, adding the settings of the queue's channel.
-func (r *routingTable) describe(state odb.QueueState) api.Subscription {
+func (r *routingTable) describe(state odb.QueueState) topicapi.Subscription {
 	c, exists := r.channels[state.Queue]
-	s := api.Subscription{
-		ID: state.Queue, Channel: c.Name, State: api.SubscriptionOrphaned, Depth: state.Messages, Delayed: state.Delayed,
+	s := topicapi.Subscription{
+		ID: state.Queue, Channel: c.Name, State: topicapi.SubscriptionOrphaned, Depth: state.Messages, Delayed: state.Delayed,
 		Bytes: state.Bytes, Oldest: state.Oldest.Seconds(), Published: state.Published,
 	}
 	if q := r.clients.queues[state.Queue]; q != nil {
@@ -64,10 +65,10 @@ func (r *routingTable) describe(state odb.QueueState) api.Subscription {
 		}
 		return s
 	}
-	s.Topic, s.Service, s.State = c.S.Topic.Name, c.S.Service, api.SubscriptionActive
+	s.Topic, s.Service, s.State = c.S.Topic.Name, c.S.Service, topicapi.SubscriptionActive
 	s.MaxMessages, s.MaxBytes = int64(c.S.Topic.MaxMessages), int64(c.S.Topic.MaxBytes)
 	if !c.S.Enabled {
-		s.State = api.SubscriptionDisabled
+		s.State = topicapi.SubscriptionDisabled
 	}
 	return s
 }
@@ -142,12 +143,12 @@ func (m *Manager) Problems() []odb.Problem {
 	m.mu.Lock()
 	for _, o := range m.queues {
 		s := routes.describe(o.state)
-		add(cmp.Or(s.Channel, s.ID), api.ConditionBacklog, unreadableProblem(o.state))
+		add(cmp.Or(s.Channel, s.ID), healthapi.ConditionBacklog, unreadableProblem(o.state))
 		if q := routes.clients.queues[s.ID]; q != nil {
 			all = append(all, q.problems(s)...)
 			continue
 		}
-		add(cmp.Or(s.Channel, s.ID), api.ConditionBacklog, backlogProblem(s))
+		add(cmp.Or(s.Channel, s.ID), healthapi.ConditionBacklog, backlogProblem(s))
 	}
 	m.mu.Unlock()
 	for id, s := range m.currentSources() {
@@ -155,7 +156,7 @@ func (m *Manager) Problems() []odb.Problem {
 			continue
 		}
 		for operation, err := range s.failures() {
-			add(s.channel.Name, api.ConditionChannelDown, fmt.Sprintf("cannot %s: %v", operation, err))
+			add(s.channel.Name, healthapi.ConditionChannelDown, fmt.Sprintf("cannot %s: %v", operation, err))
 		}
 	}
 	slices.SortFunc(all, func(a, b odb.Problem) int {
@@ -181,18 +182,18 @@ func (s *source) failures() map[string]error {
 
 // backlogProblem describes a backlog that is orphaned or nearly full, or returns "". The text has no message
 // counts, so that it stays the same while the backlog changes.
-func backlogProblem(s api.Subscription) string {
+func backlogProblem(s topicapi.Subscription) string {
 	messages := s.Depth + s.Delayed
 	switch {
 	case messages == 0:
 		return ""
-	case s.State == api.SubscriptionOrphaned && s.Channel == "":
+	case s.State == topicapi.SubscriptionOrphaned && s.Channel == "":
 		what := "requests"
 		if s.Topic != "" {
 			what = "messages of the topic " + s.Topic
 		}
 		return "this deleted channel left undelivered " + what + "; " + orphanAdvice(s.ID)
-	case s.State == api.SubscriptionOrphaned:
+	case s.State == topicapi.SubscriptionOrphaned:
 		return "stored messages are not being delivered because the channel is no longer asynchronous or subscribed to a topic; restore that setting, " + orphanAdvice(s.ID)
 	case nearlyFull(s):
 		return "the backlog is at least 80% full, and publishers are rejected at the limit; run signalbox topics for details, and check the service or raise topic.max_messages and topic.max_bytes"
@@ -209,7 +210,7 @@ func unreadableProblem(s odb.QueueState) string {
 		"otherwise delete them with signalbox topics purge %s --unreadable", s.Unreadable, s.Queue)
 }
 
-func nearlyFull(s api.Subscription) bool {
+func nearlyFull(s topicapi.Subscription) bool {
 	return float64(s.Depth+s.Delayed) >= nearlyFullRatio*float64(s.MaxMessages) || float64(s.Bytes) >= nearlyFullRatio*float64(s.MaxBytes)
 }
 

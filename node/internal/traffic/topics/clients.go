@@ -10,8 +10,8 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -69,16 +69,16 @@ type pullQueue struct {
 
 // describe adds the subscription's settings to the state of its queue. It is listed as pubsub/CLIENT/TOPIC,
 // which no channel can be named.
-func (q *pullQueue) describe(s api.Subscription) api.Subscription {
-	s.Channel, s.Topic, s.State = q.client.Key()+"/"+q.topic, q.topic, api.SubscriptionActive
+func (q *pullQueue) describe(s topicapi.Subscription) topicapi.Subscription {
+	s.Channel, s.Topic, s.State = q.client.Key()+"/"+q.topic, q.topic, topicapi.SubscriptionActive
 	s.MaxMessages, s.MaxBytes = int64(q.client.S.MaxMessages), int64(q.client.S.MaxBytes)
 	if !q.client.S.Enabled {
-		s.State = api.SubscriptionDisabled
+		s.State = topicapi.SubscriptionDisabled
 	}
 	return s
 }
 
-func (q *pullQueue) problems(s api.Subscription) []odb.Problem {
+func (q *pullQueue) problems(s topicapi.Subscription) []odb.Problem {
 	if !nearlyFull(s) {
 		return nil
 	}

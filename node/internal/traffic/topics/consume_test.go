@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -45,7 +45,7 @@ func TestDelay(t *testing.T) {
 	r := newRig(t, nil, topics.Config{Poll: time.Hour}, c)
 	s, start := r.receive(c), time.Now()
 	for id, delay := range map[string]string{"later": "24h", "soon": "200ms"} {
-		if _, err := r.Publish(t.Context(), "", "orders", api.Publish{ID: id, Delay: delay}); err != nil {
+		if _, err := r.Publish(t.Context(), "", "orders", topicapi.Publish{ID: id, Delay: delay}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -156,7 +156,7 @@ func TestReadAheadIsBoundedInBytes(t *testing.T) {
 	c := channel(t, "a", `"name":"orders"`)
 	r := newRig(t, nil, topics.Config{}, c)
 	for i := range 4 {
-		if _, err := r.Publish(t.Context(), "", "orders", api.Publish{ID: strconv.Itoa(i), Body: text(3 << 20)}); err != nil {
+		if _, err := r.Publish(t.Context(), "", "orders", topicapi.Publish{ID: strconv.Itoa(i), Body: text(3 << 20)}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -181,7 +181,7 @@ func TestRenamedDeletedAndPurged(t *testing.T) {
 	running := r.next(r.receive(c), "1")
 
 	r.apply()
-	if got := r.awaitDepths(2)[0]; got.State != api.SubscriptionOrphaned || got.Topic != "orders" || got.Channel != "" {
+	if got := r.awaitDepths(2)[0]; got.State != topicapi.SubscriptionOrphaned || got.Topic != "orders" || got.Channel != "" {
 		t.Errorf("got %+v, want the orphaned backlog of orders", got)
 	}
 	r.awaitProblem("signalbox topics purge " + c.ID)

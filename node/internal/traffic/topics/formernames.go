@@ -3,7 +3,7 @@ package topics
 import (
 	"context"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -11,8 +11,8 @@ import (
 const deletionsSearched = 100
 
 // NameDeleted adds the former names of deleted channels, as far as the history shows them.
-func NameDeleted(ctx context.Context, history func(context.Context, odb.HistoryQuery) ([]odb.Revision, error), all []api.Subscription) {
-	unnamed := map[string]*api.Subscription{}
+func NameDeleted(ctx context.Context, history func(context.Context, odb.HistoryQuery) ([]odb.Revision, error), all []topicapi.Subscription) {
+	unnamed := map[string]*topicapi.Subscription{}
 	for i, s := range all {
 		if s.Channel == "" {
 			unnamed[s.ID] = &all[i]

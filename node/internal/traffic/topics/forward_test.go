@@ -17,8 +17,8 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -76,7 +76,7 @@ func (n *clusterNode) freeze() (thaw func()) {
 
 func (n *clusterNode) wantPublished(id string, duplicate bool) string {
 	n.t.Helper()
-	out, err := n.Publish(n.t.Context(), "", "orders", api.Publish{ID: id, Key: "k"})
+	out, err := n.Publish(n.t.Context(), "", "orders", topicapi.Publish{ID: id, Key: "k"})
 	if err != nil || out.Duplicate != duplicate {
 		n.t.Fatalf("publishing %q returned %+v, %v; want duplicate=%v", id, out, err, duplicate)
 	}
@@ -106,7 +106,7 @@ func TestNodesShareOneWriter(t *testing.T) {
 		var publishers sync.WaitGroup
 		for _, n := range nodes {
 			publishers.Go(func() {
-				if _, err := n.Publish(t.Context(), "", "orders", api.Publish{ID: round + n.name}); err != nil {
+				if _, err := n.Publish(t.Context(), "", "orders", topicapi.Publish{ID: round + n.name}); err != nil {
 					t.Error(err)
 				}
 			})
@@ -141,7 +141,7 @@ func TestForwardedOutcomes(t *testing.T) {
 	origin.wantPublished(generated, false) // a generated ID is not deduplicated
 	origin.wantQueue(c, "first", "1", generated, generated)
 	writer.onEnqueue(func([]odb.Publication) ([]odb.Enqueued, error) { return []odb.Enqueued{{Full: c.ID}, {}}, nil })
-	if _, err := origin.Publish(t.Context(), "", "orders", api.Publish{}); codeOf(err) != topics.CodeFull {
+	if _, err := origin.Publish(t.Context(), "", "orders", topicapi.Publish{}); codeOf(err) != topics.CodeFull {
 		t.Errorf("got %v, want %s", err, topics.CodeFull)
 	}
 	if n := origin.transactions.Load(); n > 0 {
@@ -175,15 +175,15 @@ func TestNotForwarded(t *testing.T) {
 	t.Parallel()
 	for name, tc := range map[string]struct {
 		settings string
-		in       api.Publish
+		in       topicapi.Publish
 		timeout  time.Duration
 	}{
 		"no deduplication": {settings: `,"deduplicate":"0s"`},
-		"short window":     {settings: `,"deduplicate":"1m"`, in: api.Publish{ID: "1"}},
+		"short window":     {settings: `,"deduplicate":"1m"`, in: topicapi.Publish{ID: "1"}},
 		"few messages fit": {settings: `,"max_messages":20000`},
 		"few bytes fit":    {settings: `,"max_bytes":"64MiB"`},
-		"large":            {in: api.Publish{Body: text(300 << 10)}},
-		"due soon":         {in: api.Publish{Delay: "1ms"}},
+		"large":            {in: topicapi.Publish{Body: text(300 << 10)}},
+		"due soon":         {in: topicapi.Publish{Delay: "1ms"}},
 		"short deadline":   {timeout: time.Hour},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -257,7 +257,7 @@ func TestWriterFails(t *testing.T) {
 				return nil, errAway
 			})
 			want := map[bool]string{true: topics.CodeUnavailable, false: topics.CodeOutcomeUnknown}[tc.notStored]
-			if _, err := origin.Publish(ctx, "", "orders", api.Publish{}); codeOf(err) != want {
+			if _, err := origin.Publish(ctx, "", "orders", topicapi.Publish{}); codeOf(err) != want {
 				t.Errorf("without an ODB, got %v, want %s", err, want)
 			}
 			_ = origin.Close() // waits for the repetition, which must end with its publisher
@@ -322,7 +322,7 @@ func TestLateResponseDecides(t *testing.T) {
 				}
 				return writer.db.Enqueue(t.Context(), p)
 			})
-			out, err := origin.Publish(t.Context(), "", "orders", api.Publish{ID: "1"})
+			out, err := origin.Publish(t.Context(), "", "orders", topicapi.Publish{ID: "1"})
 			if codeOf(err) != tc.code || out.Duplicate {
 				t.Errorf("got %+v, %v; want the code %q", out, err, tc.code)
 			}
@@ -408,7 +408,7 @@ func TestFullQueueDuringRepetition(t *testing.T) {
 	origin.onEnqueue(origin.enqueueIntoFull)
 	origin.wantPublished("1", false)
 	thaw()
-	if _, err := origin.Publish(t.Context(), "", "orders", api.Publish{ID: "2"}); codeOf(err) != topics.CodeFull {
+	if _, err := origin.Publish(t.Context(), "", "orders", topicapi.Publish{ID: "2"}); codeOf(err) != topics.CodeFull {
 		t.Errorf("the next message got %v, want %s", err, topics.CodeFull)
 	}
 	origin.wantQueue(c, "first", "1")
@@ -445,7 +445,7 @@ func TestFullQueueInLateResponse(t *testing.T) {
 				started()
 				return nil, tc.originErr
 			})
-			out, err := origin.Publish(t.Context(), "", "orders", api.Publish{ID: "1"})
+			out, err := origin.Publish(t.Context(), "", "orders", topicapi.Publish{ID: "1"})
 			if codeOf(err) != tc.code || out.Duplicate {
 				t.Errorf("got %+v, %v; want the code %q", out, err, tc.code)
 			}

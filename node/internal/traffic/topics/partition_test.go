@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -65,7 +65,7 @@ func TestPartitionsShareOneBacklog(t *testing.T) {
 	c := channel(t, "a", `"name":"orders","partitions":4,"max_messages":4`)
 	r := newRig(t, nil, topics.Config{}, c)
 	for _, want := range []string{"", "", "", "", topics.CodeFull} {
-		if _, err := r.Publish(t.Context(), "", "orders", api.Publish{}); codeOf(err) != want {
+		if _, err := r.Publish(t.Context(), "", "orders", topicapi.Publish{}); codeOf(err) != want {
 			t.Fatalf("Publish returned %v, want the code %q", err, want)
 		}
 	}
@@ -144,7 +144,7 @@ type modelNode struct {
 }
 
 func (m *orderModel) publish(n *modelNode) {
-	in := api.Publish{Key: fmt.Sprint("k", m.random.IntN(12)), Body: []byte("0"), Delay: "30ms"}
+	in := topicapi.Publish{Key: fmt.Sprint("k", m.random.IntN(12)), Body: []byte("0"), Delay: "30ms"}
 	if m.random.IntN(6) > 0 {
 		m.published[in.Key]++
 		in.Body, in.Delay = fmt.Append(nil, m.published[in.Key]), ""
@@ -276,7 +276,7 @@ func TestOneNodeMeansOnePartition(t *testing.T) {
 	c.S.Nodes = "one"
 	r := newRig(t, nil, topics.Config{}, c)
 	for range 2 {
-		if _, err := r.Publish(t.Context(), "", "orders", api.Publish{}); err != nil {
+		if _, err := r.Publish(t.Context(), "", "orders", topicapi.Publish{}); err != nil {
 			t.Fatal(err)
 		}
 	}

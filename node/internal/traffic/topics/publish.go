@@ -11,10 +11,10 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -49,7 +49,7 @@ func (m *Manager) opPublish(ctx context.Context, c *service.Call, args json.RawM
 	if in.Zato != nil {
 		in.Zato.Publisher, in.Zato.External = c.Service, false
 	}
-	out, err := m.publish(ctx, in.Topic, api.Publish{Body: in.Body, ID: in.ID, Key: in.Key, Delay: in.Delay}, origin, in.Zato)
+	out, err := m.publish(ctx, in.Topic, topicapi.Publish{Body: in.Body, ID: in.ID, Key: in.Key, Delay: in.Delay}, origin, in.Zato)
 	c.Exchange.End(span, service.AsError(err).Fault())
 	c.NoteUse(service.UseTopic, odb.CleanName(in.Topic), err)
 	return out, err
@@ -64,15 +64,15 @@ func traceOriginOf(c *service.Call, span int) connector.Origin {
 
 // Publish stores a message for every subscription of a topic, and returns once it is durable.
 // The error is a [*service.Error].
-func (m *Manager) Publish(ctx context.Context, cid, topic string, request api.Publish) (api.Published, error) {
+func (m *Manager) Publish(ctx context.Context, cid, topic string, request topicapi.Publish) (topicapi.Published, error) {
 	return m.publish(ctx, topic, request, connector.Origin{CID: cid, External: true}, nil)
 }
 
-func (m *Manager) publish(ctx context.Context, topic string, request api.Publish, origin connector.Origin, zato *Properties) (api.Published, error) {
+func (m *Manager) publish(ctx context.Context, topic string, request topicapi.Publish, origin connector.Origin, zato *Properties) (topicapi.Published, error) {
 	topic = odb.CleanName(topic)
 	delay, err := validatePublish(topic, request)
 	if err != nil {
-		return api.Published{}, m.metrics.countRejected(err)
+		return topicapi.Published{}, m.metrics.countRejected(err)
 	}
 	var to *publishTarget
 	if zato != nil {
@@ -81,7 +81,7 @@ func (m *Manager) publish(ctx context.Context, topic string, request api.Publish
 		to, err = m.resolve(ctx, topic, topic, false)
 	}
 	if err != nil {
-		return api.Published{}, m.metrics.countRejected(err)
+		return topicapi.Published{}, m.metrics.countRejected(err)
 	}
 	if len(request.Body) == 0 {
 		request.Body = json.RawMessage("null")
@@ -91,7 +91,7 @@ func (m *Manager) publish(ctx context.Context, topic string, request api.Publish
 }
 
 // validatePublish validates a publication and returns its delay.
-func validatePublish(topic string, request api.Publish) (time.Duration, error) {
+func validatePublish(topic string, request topicapi.Publish) (time.Duration, error) {
 	if len(topic) > 4*odb.MaxName {
 		return 0, invalidPublishError("the topic's name has more than %d characters", odb.MaxName)
 	}
@@ -161,7 +161,7 @@ func (m *Manager) awaitLatestConfig(ctx context.Context) error {
 
 // DeferDelivery queues the request of an asynchronous HTTP channel for later processing, and returns its message
 // ID. It ignores a call whose key the channel has accepted, or fails with [CodeKeyReused] if the digests differ.
-func (m *Manager) DeferDelivery(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, key DeliveryKey) (api.Published, error) {
+func (m *Manager) DeferDelivery(ctx context.Context, channel odb.Named[*odb.ChannelSpec], c *service.Call, key DeliveryKey) (topicapi.Published, error) {
 	span := c.Exchange.BeginOperation(trace.Root, channel.Name, opPublish)
 	h := &header{Origin: traceOriginOf(c, span)} //nolint:contextcheck // Lead only writes headers
 	h.ID, h.HTTP, h.User = key.ID, c.HTTP, c.User
@@ -202,9 +202,9 @@ func (m *Manager) Enqueue(ctx context.Context, channel odb.Named[*odb.ChannelSpe
 
 // store writes a message to the target's queues, and returns once it is durable. If h has no ID, store
 // generates one and does not deduplicate the message.
-func (m *Manager) store(ctx context.Context, target *publishTarget, h *header, body []byte, delay time.Duration) (api.Published, error) {
+func (m *Manager) store(ctx context.Context, target *publishTarget, h *header, body []byte, delay time.Duration) (topicapi.Published, error) {
 	if len(body) > odb.MaxTopicMessage {
-		return api.Published{}, tooLargeError("the message", len(body), odb.MaxTopicMessage)
+		return topicapi.Published{}, tooLargeError("the message", len(body), odb.MaxTopicMessage)
 	}
 	p := odb.Publication{Topic: target.name, Queues: target.queues, Delay: delay}
 	if h.ID != "" {
@@ -215,25 +215,25 @@ func (m *Manager) store(ctx context.Context, target *publishTarget, h *header, b
 	h.Published = m.cfg.Now().UTC().Truncate(time.Millisecond)
 	var err error
 	if p.Body, err = encode(h, body); err != nil {
-		return api.Published{}, service.AsError(err)
+		return topicapi.Published{}, service.AsError(err)
 	}
 	outcome, err := m.writer.writeOne(ctx, p, m.forwarder.accepts(ctx, p, target.dedupWindow))
 	if err != nil {
 		m.recordDiskShortage(service.AsError(err).Cause, len(p.Body)*len(p.Queues))
-		return api.Published{}, err
+		return topicapi.Published{}, err
 	}
 	if outcome.Conflict {
-		return api.Published{}, notStoredError(http.StatusUnprocessableEntity, CodeKeyReused, "the request was not stored because its Idempotency-Key was accepted with other content")
+		return topicapi.Published{}, notStoredError(http.StatusUnprocessableEntity, CodeKeyReused, "the request was not stored because its Idempotency-Key was accepted with other content")
 	}
 	if q := m.routes.Load().clients.queues[outcome.Full]; q != nil {
-		return api.Published{}, notStoredError(http.StatusServiceUnavailable, CodeFull,
+		return topicapi.Published{}, notStoredError(http.StatusServiceUnavailable, CodeFull,
 			"the message was not stored because the backlog of the pub/sub client %s is full; try again later, or raise its max_messages and max_bytes", q.client.Name)
 	}
 	if outcome.Full != "" {
-		return api.Published{}, notStoredError(http.StatusServiceUnavailable, CodeFull,
+		return topicapi.Published{}, notStoredError(http.StatusServiceUnavailable, CodeFull,
 			"the message was not stored because the backlog of the channel %s is full; try again later, or raise its topic.max_messages and topic.max_bytes",
 			cmp.Or(m.routes.Load().channels[outcome.Full].Name, outcome.Full))
 	}
 	m.metrics.countAccepted(h.Topic, outcome.Duplicate)
-	return api.Published{ID: h.ID, Duplicate: outcome.Duplicate}, nil
+	return topicapi.Published{ID: h.ID, Duplicate: outcome.Duplicate}, nil
 }

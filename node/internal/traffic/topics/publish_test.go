@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -23,18 +23,18 @@ func TestRejections(t *testing.T) {
 	r.publish("1", "2")
 	for name, tc := range map[string]struct {
 		topic      string
-		in         api.Publish
+		in         topicapi.Publish
 		code, text string
 	}{
-		"full":            {"orders", api.Publish{}, topics.CodeFull, "the channel b is full"},
-		"no subscription": {"ordres", api.Publish{}, topics.CodeNoSubscription, "topic.name=ordres"},
-		"too large":       {"orders", api.Publish{Body: text(odb.MaxTopicMessage + 1)}, service.CodeTooLarge, "the limit is 4194304"},
-		"empty topic":     {"", api.Publish{}, service.CodeArguments, "empty"},
-		"channel's queue": {"channel/x", api.Publish{}, service.CodeArguments, "invalid character"},
-		"long id":         {"orders", api.Publish{ID: strings.Repeat("é", 101)}, service.CodeArguments, "200 bytes"},
-		"NUL in id":       {"orders", api.Publish{ID: "a\x00"}, service.CodeArguments, "control character"},
-		"negative delay":  {"orders", api.Publish{Delay: "-1s"}, service.CodeArguments, "delay must be"},
-		"delay of years":  {"orders", api.Publish{Delay: "400d"}, service.CodeArguments, "delay must be"},
+		"full":            {"orders", topicapi.Publish{}, topics.CodeFull, "the channel b is full"},
+		"no subscription": {"ordres", topicapi.Publish{}, topics.CodeNoSubscription, "topic.name=ordres"},
+		"too large":       {"orders", topicapi.Publish{Body: text(odb.MaxTopicMessage + 1)}, service.CodeTooLarge, "the limit is 4194304"},
+		"empty topic":     {"", topicapi.Publish{}, service.CodeArguments, "empty"},
+		"channel's queue": {"channel/x", topicapi.Publish{}, service.CodeArguments, "invalid character"},
+		"long id":         {"orders", topicapi.Publish{ID: strings.Repeat("é", 101)}, service.CodeArguments, "200 bytes"},
+		"NUL in id":       {"orders", topicapi.Publish{ID: "a\x00"}, service.CodeArguments, "control character"},
+		"negative delay":  {"orders", topicapi.Publish{Delay: "-1s"}, service.CodeArguments, "delay must be"},
+		"delay of years":  {"orders", topicapi.Publish{Delay: "400d"}, service.CodeArguments, "delay must be"},
 	} {
 		_, err := r.Publish(t.Context(), "", tc.topic, tc.in)
 		if codeOf(err) != tc.code || !strings.Contains(err.Error(), tc.text) || service.MayHaveEffect("topic.publish", nil, nil, err) {
@@ -49,7 +49,7 @@ func TestLargestMessage(t *testing.T) {
 	t.Parallel()
 	c := channel(t, "a", `"name":"orders"`)
 	r := newRig(t, nil, topics.Config{}, c)
-	if _, err := r.Publish(t.Context(), "", "orders", api.Publish{Body: text(odb.MaxTopicMessage)}); err != nil {
+	if _, err := r.Publish(t.Context(), "", "orders", topicapi.Publish{Body: text(odb.MaxTopicMessage)}); err != nil {
 		t.Fatal(err)
 	}
 	if d := r.next(r.receive(c), ""); len(d.Body) != odb.MaxTopicMessage || d.Fault == nil || d.Fault.Code != service.CodeTooLarge {
@@ -76,7 +76,7 @@ func TestDeduplication(t *testing.T) {
 		topic, id string
 		duplicate bool
 	}{{"orders", "1", false}, {"orders", "1", true}, {"orders", "", false}, {"orders", "", false}, {"readings", "1", false}, {"readings", "1", false}} {
-		out, err := r.Publish(t.Context(), "", tc.topic, api.Publish{ID: tc.id})
+		out, err := r.Publish(t.Context(), "", tc.topic, topicapi.Publish{ID: tc.id})
 		if err != nil || out.Duplicate != tc.duplicate || out.ID == "" || tc.id != "" && out.ID != tc.id {
 			t.Errorf("publication %d: got %+v, %v; want duplicate=%v", i, out, err, tc.duplicate)
 		}
@@ -110,7 +110,7 @@ func TestGroupCommit(t *testing.T) {
 				publishers.Go(func() {
 					ctx, cancel := context.WithTimeout(t.Context(), timeout)
 					defer cancel()
-					_, err := r.Publish(ctx, "", "orders", api.Publish{Body: text(size)})
+					_, err := r.Publish(ctx, "", "orders", topicapi.Publish{Body: text(size)})
 					if codeOf(err) != want || service.OutcomeUnknown(err) != (want == topics.CodeOutcomeUnknown) {
 						t.Errorf("got %v, want the code %q", err, want)
 					}

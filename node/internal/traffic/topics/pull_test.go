@@ -12,9 +12,9 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -120,7 +120,7 @@ func TestPullLosesNothing(t *testing.T) {
 	ahead.Store(int64(time.Hour))
 	want("behind expired messages", "23")
 
-	if _, err := m.Publish(t.Context(), "", "t", api.Publish{Body: json.RawMessage("4"), Delay: "1ms"}); err != nil {
+	if _, err := m.Publish(t.Context(), "", "t", topicapi.Publish{Body: json.RawMessage("4"), Delay: "1ms"}); err != nil {
 		t.Fatal(err)
 	}
 	testkit.Eventually(t, "the delayed message is pulled", func() bool {

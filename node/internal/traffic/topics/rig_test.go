@@ -15,10 +15,10 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -148,7 +148,7 @@ func (r *rig) apply(channels ...odb.Named[*odb.ChannelSpec]) {
 func (r *rig) publish(ids ...string) {
 	r.t.Helper()
 	for _, id := range ids {
-		if _, err := r.Publish(r.t.Context(), "", "orders", api.Publish{ID: id, Key: "k", Body: text(10)}); err != nil {
+		if _, err := r.Publish(r.t.Context(), "", "orders", topicapi.Publish{ID: id, Key: "k", Body: text(10)}); err != nil {
 			r.t.Fatal(err)
 		}
 	}
@@ -198,12 +198,12 @@ func (r *rig) awaitRevoked(d *connector.Delivery) {
 }
 
 // awaitDepths waits until the subscriptions, in the order of their list, have these depths.
-func (r *rig) awaitDepths(want ...int64) []api.Subscription {
+func (r *rig) awaitDepths(want ...int64) []topicapi.Subscription {
 	r.t.Helper()
-	var all []api.Subscription
+	var all []topicapi.Subscription
 	testkit.Succeeds(r.t, func() (err error) {
 		all, err = r.Subscriptions(r.t.Context())
-		if err == nil && !slices.EqualFunc(all, want, func(s api.Subscription, depth int64) bool { return s.Depth == depth }) {
+		if err == nil && !slices.EqualFunc(all, want, func(s topicapi.Subscription, depth int64) bool { return s.Depth == depth }) {
 			err = fmt.Errorf("the subscriptions are %+v, want the depths %v", all, want)
 		}
 		return err

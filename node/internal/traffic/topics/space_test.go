@@ -5,8 +5,8 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -37,7 +37,7 @@ func TestLowDiskRejectsPublishers(t *testing.T) {
 	r := &rig{Manager: topics.New(topics.Config{Node: "a", Store: disk, Leases: disk}), t: t}
 	r.apply(channel(t, "billing", `"name":"orders"`))
 	disk.low.Store(true)
-	if _, err := r.Publish(t.Context(), "", "orders", api.Publish{}); codeOf(err) != topics.CodeFull {
+	if _, err := r.Publish(t.Context(), "", "orders", topicapi.Publish{}); codeOf(err) != topics.CodeFull {
 		t.Errorf("got %v, want %s", err, topics.CodeFull)
 	}
 	r.awaitProblem("the disk of node a is nearly full")

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/safename"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
 )
 
@@ -75,13 +75,13 @@ func IsExternal(topic string) bool {
 }
 
 // PublishFor stores a message that the call c received from an API client. The error is a [*service.Error].
-func (m *Manager) PublishFor(ctx context.Context, c *service.Call, client *Client, body json.RawMessage, p Properties) (api.Published, error) {
+func (m *Manager) PublishFor(ctx context.Context, c *service.Call, client *Client, body json.RawMessage, p Properties) (topicapi.Published, error) {
 	topic := safename.From(p.Topic)
 	p.External, p.client = true, client
 	span := c.BeginOperation(topic, opPublish)
 	origin := traceOriginOf(c, span) //nolint:contextcheck // Lead only writes headers
 	origin.Keys, origin.External = inheritedKeys(c.Keys(), body), true
-	out, err := m.publish(ctx, topic, api.Publish{Body: body}, origin, &p)
+	out, err := m.publish(ctx, topic, topicapi.Publish{Body: body}, origin, &p)
 	c.Exchange.End(span, service.AsError(err).Fault())
 	if err == nil { // clients choose the names, so only those with a subscription may appear in the flow map
 		c.NoteUse(service.UseTopic, topic, nil)

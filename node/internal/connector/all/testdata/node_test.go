@@ -12,11 +12,18 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/cli"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/sdk"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/joinapi"
+	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // TestMain makes the test binary a signalbox with the protocol if it gets a command.
@@ -68,8 +75,8 @@ func channelYAML(language string) string {
 	return fmt.Sprintf("{kind: channel, name: %[1]s, spec: {transport: tide, connection: gauge, attempts: 50, service: tides.%[1]s, tide: {station: %[1]s}}}", language)
 }
 
-func documents(texts ...string) []client.Document {
-	return []client.Document{{Name: "tide.yaml", Text: strings.Join(texts, "\n---\n")}}
+func documents(texts ...string) []projectapi.Document {
+	return []projectapi.Document{{Name: "tide.yaml", Text: strings.Join(texts, "\n---\n")}}
 }
 
 func TestTideNode(t *testing.T) {
@@ -83,16 +90,16 @@ func TestTideNode(t *testing.T) {
 			t.Fatalf("signalbox %s printed\n%s\nwant %q, and no secret", command, out, want)
 		}
 	}
-	code := []client.Package{
-		client.NewPackage("ts", map[string][]byte{"main.ts": []byte(inTypeScript)}),
-		client.NewPackage("py", map[string][]byte{"main.py": []byte(inPython)}),
+	code := []api.Package{
+		api.NewPackage("ts", map[string][]byte{"main.ts": []byte(inTypeScript)}),
+		api.NewPackage("py", map[string][]byte{"main.py": []byte(inPython)}),
 	}
 	run("set outgoing gauge type=tide tide.harbour=Atlantis", "is under water")
 	run("set outgoing gauge type=tide tide.harbour=Gdynia tide.key="+secret, "created")
-	if _, err := n.API.Deploy(t.Context(), client.DeployRequest{Packages: code}); err != nil {
+	if _, err := n.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: code})); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := n.API.Apply(t.Context(), client.ApplyRequest{Documents: documents(channelYAML("ts"), channelYAML("py"), channelYAML("go"))}); err != nil {
+	if _, err := n.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: documents(channelYAML("ts"), channelYAML("py"), channelYAML("go"))})); err != nil {
 		t.Fatal(err)
 	}
 	settled(t, n, "ts-2001-6", "py-2001-6", "go-2001-6")
@@ -111,10 +118,10 @@ func TestTideNode(t *testing.T) {
 	run("rename outgoing spare second", "second")
 	run("get outgoing gauge", "fallback: second")
 
-	if kind, err := n.API.Kind(t.Context(), "outgoing"); err != nil || !bytes.Contains(kind.Schema, []byte("Access key of the gauge.")) {
+	if kind, err := n.API.Call(t.Context(), definitionapi.ShowKind, definitionapi.ShowKindInput{Kind: "outgoing"}); err != nil || !bytes.Contains(kind.Schema, []byte("Access key of the gauge.")) {
 		t.Errorf("the schema for forms lacks the settings (%v)", err)
 	}
-	if _, err := n.API.TestConnection(t.Context(), client.TestConnection{Spec: []byte(`{"type":"tide","tide":{"harbour":"Sopot"}}`)}); err != nil {
+	if _, err := n.API.Call(t.Context(), connectionapi.TestConnectionOp, wire.WithBody(connectionapi.TestConnection{Spec: []byte(`{"type":"tide","tide":{"harbour":"Sopot"}}`)})); err != nil {
 		t.Fatal(err)
 	}
 	run("audit -o json", "Sopot")
@@ -147,7 +154,7 @@ func TestTideCluster(t *testing.T) {
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: without.Binary(t), Nodes: 2, ODB: "replicated"})
 	first, second, witnessDir := f.Boxes[0], f.Boxes[1], t.TempDir()
 	witnessFlags := []string{"witness", "--dir", witnessDir, "--name", "third", "--listen", testkit.Address(t)}
-	witness, err := f.Run(0, append(witnessFlags, f.Token(client.CreateJoinToken{Witness: true}))...)
+	witness, err := f.Run(0, append(witnessFlags, f.Token(joinapi.CreateJoinToken{Witness: true}))...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -158,13 +165,13 @@ func TestTideCluster(t *testing.T) {
 		}
 	})
 	nodetest.Eventually(t, func() error {
-		if status, err := first.API.Status(t.Context()); err != nil || status.ODBGroup == nil || status.ODBGroup.Spare == 0 {
+		if status, err := first.API.Call(t.Context(), statusapi.GetStatus, wire.None{}); err != nil || status.ODBGroup == nil || status.ODBGroup.Spare == 0 {
 			return fmt.Errorf("the witness does not vote yet (%v)", err)
 		}
 		return nil
 	})
 	apply := func(texts ...string) error {
-		_, err := first.API.Apply(t.Context(), client.ApplyRequest{Documents: documents(texts...)})
+		_, err := first.API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: documents(texts...)}))
 		return err
 	}
 	rejectedBy := func(members string) {
@@ -219,7 +226,7 @@ func TestTideCluster(t *testing.T) {
 // restart keeps a node's ports, where the other replicas expect it.
 func restart(t *testing.T, b *nodetest.Box) {
 	t.Helper()
-	nodes, err := b.API.Nodes(t.Context())
+	nodes, err := b.API.List(t.Context(), statusapi.ListNodes, wire.None{})
 	if err != nil {
 		t.Fatal(err)
 	}

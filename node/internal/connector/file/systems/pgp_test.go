@@ -9,9 +9,10 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/platform/pgp/pgptest"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 const signedRowsCode = `import { service } from "@signalbox/sdk";
@@ -39,9 +40,9 @@ func TestSignedFileFromDownloadOnceServer(t *testing.T) {
 - {kind: outgoing, name: out, spec: {type: folder, folder: {root: out}}}
 - {kind: channel, name: orders, spec: {transport: file, connection: bank, service: load, pgp: {decrypt: [us], verify: [bank]},
    file: {after: keep, batch: 1, settle: 0s, every: 50ms}}}`, g.Private("us"), connection))
-		var failed client.Message
+		var failed messageapi.Message
 		testkit.Eventually(t, "the file has failed", func() bool {
-			page, _ := n.API.Messages(t.Context(), client.MessageQuery{Unresolved: true})
+			page, _ := n.API.Call(t.Context(), messageapi.ListMessages, messageapi.MessageQuery{Unresolved: true})
 			for _, failed = range page.Items {
 				return true
 			}
@@ -53,7 +54,7 @@ func TestSignedFileFromDownloadOnceServer(t *testing.T) {
 		resend := func(outcome string, calls int) {
 			t.Helper()
 			testkit.Succeeds(t, func() error { // the same key returns the outcome of a resend that was still processing
-				out, err := n.API.Resend(t.Context(), client.Resend{IDs: []string{failed.ID}, Key: outcome})
+				out, err := n.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{failed.ID}, Key: outcome}))
 				s.check(err)
 				written := testkit.Glob(t, n.Dir, "files/out/[AB]")
 				if got := out.Items[0]; got.Outcome != outcome || len(written) != calls {

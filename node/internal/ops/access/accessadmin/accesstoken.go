@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,39 +21,39 @@ const (
 	maxNote    = 200 // characters
 )
 
-func (h Handlers) listTokens(c *endpoint.Call, _ wire.None) (api.List[api.Token], error) {
+func (h Handlers) listTokens(c *endpoint.Call, _ wire.None) (api.List[accessapi.Token], error) {
 	all, err := c.Env.Store.ListTokens(c.Context())
 	if last := h.Access.Cached(c, err); last != nil {
 		all, err = last.ListTokens(), nil
 	}
 	if err != nil {
-		return api.List[api.Token]{}, err
+		return api.List[accessapi.Token]{}, err
 	}
-	items := make([]api.Token, len(all))
+	items := make([]accessapi.Token, len(all))
 	for i, x := range all {
 		items[i] = access.TokenOf(x)
 	}
 	if err := h.Access.AddDetails(c.Context(), items); err != nil && odb.KindOf(err) != odb.Unavailable {
-		return api.List[api.Token]{}, err
+		return api.List[accessapi.Token]{}, err
 	}
-	return api.List[api.Token]{Items: items}, nil
+	return api.List[accessapi.Token]{Items: items}, nil
 }
 
 // createToken makes a token of an account and shows its secret this once.
-func (h Handlers) createToken(c *endpoint.Call, req wire.Body[api.CreateToken]) (api.NewToken, error) {
+func (h Handlers) createToken(c *endpoint.Call, req wire.Body[accessapi.CreateToken]) (accessapi.NewToken, error) {
 	in := req.Body
 	account, err := c.Env.Store.Account(c.Context(), odb.CleanName(in.Account))
 	if err != nil {
-		return api.NewToken{}, err
+		return accessapi.NewToken{}, err
 	}
 	if err := access.RequireLocal(account, "create a token for"); err != nil {
-		return api.NewToken{}, err
+		return accessapi.NewToken{}, err
 	}
 	if in.Role == "" {
 		in.Role = account.Role
 	}
 	if err := checkToken(in, account.Role); err != nil {
-		return api.NewToken{}, err
+		return accessapi.NewToken{}, err
 	}
 	secret, hash := security.NewToken()
 	now := c.Env.Now().UTC().Truncate(time.Second)
@@ -61,15 +62,15 @@ func (h Handlers) createToken(c *endpoint.Call, req wire.Body[api.CreateToken]) 
 		t.Expires = now.Add(time.Duration(in.TTLSeconds) * time.Second)
 	}
 	if err := h.Access.Issue(c, t.ID, func(ctx context.Context) error { return c.Env.Store.CreateToken(ctx, t) }); err != nil {
-		return api.NewToken{}, err
+		return accessapi.NewToken{}, err
 	}
 	c.Audit("token created", "subject", t.Account, "token", t.ID, "role", string(t.Role))
-	created := api.NewToken{Token: access.TokenOf(t), Secret: secret}
+	created := accessapi.NewToken{Token: access.TokenOf(t), Secret: secret}
 	created.CreatedBy = c.Caller.Account
 	return created, nil
 }
 
-func checkToken(in api.CreateToken, most odb.Role) error {
+func checkToken(in accessapi.CreateToken, most odb.Role) error {
 	var faults odb.Faults
 	checkRole(in.Role, &faults)
 	if in.Role.Level() > 0 && !most.Includes(in.Role) {

@@ -5,21 +5,24 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/accessapi"
+	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
 )
 
-func secondFactorOf(account odb.Account) api.SecondFactor {
+func secondFactorOf(account odb.Account) accessapi.SecondFactor {
 	s := secondfactor.Parse(account.Password)
-	return api.SecondFactor{Available: access.HasLocalPassword(s), Enrolled: s.Enrolled(), Required: s.Required(), RecoveryCodes: s.RecoveryCodes()}
+	return accessapi.SecondFactor{Available: access.HasLocalPassword(s), Enrolled: s.Enrolled(), Required: s.Required(), RecoveryCodes: s.RecoveryCodes()}
 }
 
-func (h Handlers) showSecondFactor(c *endpoint.Call, _ wire.None) (api.SecondFactor, error) {
+func (h Handlers) showSecondFactor(c *endpoint.Call, _ wire.None) (accessapi.SecondFactor, error) {
 	if c.Caller.Local {
-		return api.SecondFactor{}, nil
+		return accessapi.SecondFactor{}, nil
 	}
 	account, err := h.Access.Account(c, c.Caller.Account)
 	return secondFactorOf(account), err
@@ -51,10 +54,10 @@ func (h Handlers) enrollingAccount(c *endpoint.Call) (odb.Account, error) {
 	return account, h.AdmitSecondFactor(c.Context())
 }
 
-func (h Handlers) startEnrollment(c *endpoint.Call, _ wire.None) (api.Enrollment, error) {
+func (h Handlers) startEnrollment(c *endpoint.Call, _ wire.None) (base.Enrollment, error) {
 	account, err := h.enrollingAccount(c)
 	if err != nil {
-		return api.Enrollment{}, err
+		return base.Enrollment{}, err
 	}
 	return h.Access.Factors().Offer(account)
 }
@@ -63,59 +66,59 @@ func errWrongPassword() error {
 	return access.InvalidField("/password", "is not the password of this account")
 }
 
-func (h Handlers) enableSecondFactor(c *endpoint.Call, req wire.Body[api.EnableSecondFactor]) (api.SecondFactor, error) {
+func (h Handlers) enableSecondFactor(c *endpoint.Call, req wire.Body[signinapi.EnableSecondFactor]) (accessapi.SecondFactor, error) {
 	in := req.Body
 	account, err := h.enrollingAccount(c)
 	if err != nil {
-		return api.SecondFactor{}, err
+		return accessapi.SecondFactor{}, err
 	}
 	// The new code is checked first, so that a typo in it does not consume a recovery code.
 	install, err := h.Access.Factors().Confirm(c.Context(), account, in.Ticket, in.Code)
 	switch {
 	case errors.Is(err, secondfactor.ErrInvalidTicket):
-		return api.SecondFactor{}, access.InvalidField("/ticket", err.Error())
+		return accessapi.SecondFactor{}, access.InvalidField("/ticket", err.Error())
 	case errors.Is(err, secondfactor.ErrWrongCode):
-		return api.SecondFactor{}, access.InvalidField("/code", access.WrongFirstCode)
+		return accessapi.SecondFactor{}, access.InvalidField("/code", access.WrongFirstCode)
 	case err != nil:
-		return api.SecondFactor{}, err
+		return accessapi.SecondFactor{}, err
 	}
 	if _, err := h.Access.Reverify(c, in.Password, in.CurrentCode, errWrongPassword(), "/current_code"); err != nil {
-		return api.SecondFactor{}, err
+		return accessapi.SecondFactor{}, err
 	}
 	if account, err = h.Access.ChangeOwnFactor(c, account, install); err != nil {
-		return api.SecondFactor{}, err
+		return accessapi.SecondFactor{}, err
 	}
 	c.Audit("second factor enabled", "subject", account.Name)
 	return secondFactorOf(account), nil
 }
 
-func (h Handlers) disableSecondFactor(c *endpoint.Call, req wire.Body[api.DisableSecondFactor]) (api.SecondFactor, error) {
+func (h Handlers) disableSecondFactor(c *endpoint.Call, req wire.Body[signinapi.DisableSecondFactor]) (accessapi.SecondFactor, error) {
 	in := req.Body
 	account, err := h.passwordAccount(c)
 	if err != nil {
-		return api.SecondFactor{}, err
+		return accessapi.SecondFactor{}, err
 	}
 	switch status := secondFactorOf(account); {
 	case status.Required:
-		return api.SecondFactor{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "an administrator requires a second factor for %s; you can replace it, but not remove it", account.Name)
+		return accessapi.SecondFactor{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "an administrator requires a second factor for %s; you can replace it, but not remove it", account.Name)
 	case !status.Enrolled:
-		return api.SecondFactor{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "%s has no second factor", account.Name)
+		return accessapi.SecondFactor{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "%s has no second factor", account.Name)
 	}
 	if _, err := h.Access.Reverify(c, in.Password, in.Code, errWrongPassword(), "/code"); err != nil {
-		return api.SecondFactor{}, err
+		return accessapi.SecondFactor{}, err
 	}
 	if account, err = h.Access.ChangeOwnFactor(c, account, (*secondfactor.State).Reset); err != nil {
-		return api.SecondFactor{}, err
+		return accessapi.SecondFactor{}, err
 	}
 	c.Audit("second factor disabled", "subject", account.Name)
 	return secondFactorOf(account), nil
 }
 
-func (h Handlers) requireSecondFactor(c *endpoint.Call, req wire.NameAndBody[api.RequireSecondFactor]) (api.Account, error) {
+func (h Handlers) requireSecondFactor(c *endpoint.Call, req wire.NameAndBody[accessapi.RequireSecondFactor]) (accessapi.Account, error) {
 	in := req.Body
 	if in.Required {
 		if err := h.AdmitSecondFactor(c.Context()); err != nil {
-			return api.Account{}, err
+			return accessapi.Account{}, err
 		}
 	}
 	name := odb.CleanName(req.Name)
@@ -127,19 +130,19 @@ func (h Handlers) requireSecondFactor(c *endpoint.Call, req wire.NameAndBody[api
 		return nil
 	})
 	if err != nil {
-		return api.Account{}, err
+		return accessapi.Account{}, err
 	}
 	c.Audit("second factor policy changed", "subject", name, "required", in.Required)
 	return shown(c, account)
 }
 
-func (h Handlers) resetSecondFactor(c *endpoint.Call, in wire.Name) (api.Account, error) {
+func (h Handlers) resetSecondFactor(c *endpoint.Call, in wire.Name) (accessapi.Account, error) {
 	account, err := h.Access.ChangeFactor(c, odb.CleanName(in.Name), func(s *secondfactor.State) error {
 		s.Reset()
 		return nil
 	})
 	if err != nil {
-		return api.Account{}, err
+		return accessapi.Account{}, err
 	}
 	c.Audit("second factor reset", "subject", account.Name)
 	return accountOf(account, odb.Lockout{}), h.Access.Unlock(c.Context(), account.Name)

@@ -20,17 +20,17 @@ const (
 	maxRenewalSecret = 200
 )
 
-func (h Handlers) me(c *endpoint.Call, _ wire.None) (api.Me, error) {
+func (h Handlers) me(c *endpoint.Call, _ wire.None) (signinapi.Me, error) {
 	return h.Access.Me(c), nil
 }
 
-func (h Handlers) signIn(c *endpoint.Call, req wire.Body[api.SignIn]) (api.Me, error) {
+func (h Handlers) signIn(c *endpoint.Call, req wire.Body[signinapi.SignIn]) (signinapi.Me, error) {
 	in := req.Body
 	if !access.SameOrigin(c.Request) {
-		return api.Me{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "cross-site sign-in requests are not allowed")
+		return signinapi.Me{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "cross-site sign-in requests are not allowed")
 	}
 	if err := checkRenewable(in); err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	if in.Identity != "" {
 		return h.Access.SignInDirectory(c, in)
@@ -48,7 +48,7 @@ func checkRenewalSecret(pointer, secret string, faults *odb.Faults) {
 }
 
 // checkRenewable validates the part of a sign-in request that asks for a renewable token.
-func checkRenewable(in api.SignIn) error {
+func checkRenewable(in signinapi.SignIn) error {
 	if in.Renewal == "" {
 		return nil
 	}
@@ -60,7 +60,7 @@ func checkRenewable(in api.SignIn) error {
 	return faults.Err("sign in", "")
 }
 
-func (h Handlers) renew(c *endpoint.Call, req wire.Body[api.RenewSignIn]) (api.Me, error) {
+func (h Handlers) renew(c *endpoint.Call, req wire.Body[signinapi.RenewSignIn]) (signinapi.Me, error) {
 	in := req.Body
 	var faults odb.Faults
 	checkRenewalSecret("/renewal", in.Renewal, &faults)
@@ -69,7 +69,7 @@ func (h Handlers) renew(c *endpoint.Call, req wire.Body[api.RenewSignIn]) (api.M
 		faults.Add("/next", "must differ from renewal")
 	}
 	if err := faults.Err("renew sign-in", ""); err != nil {
-		return api.Me{}, err
+		return signinapi.Me{}, err
 	}
 	return h.Access.Renew(c, in)
 }
@@ -78,7 +78,7 @@ func (h Handlers) signOut(c *endpoint.Call, in signinapi.SignOutInput) (wire.Non
 	return wire.None{}, h.Access.SignOut(c, in.Revoke)
 }
 
-func (h Handlers) changePassword(c *endpoint.Call, req wire.Body[api.ChangePassword]) (wire.None, error) {
+func (h Handlers) changePassword(c *endpoint.Call, req wire.Body[signinapi.ChangePassword]) (wire.None, error) {
 	in := req.Body
 	if c.Caller.Local {
 		return wire.None{}, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "the node's local token does not belong to an account; to set an account's password, update the account as an administrator")
@@ -93,23 +93,23 @@ func (h Handlers) changePassword(c *endpoint.Call, req wire.Body[api.ChangePassw
 	return wire.None{}, h.Access.ChangePassword(c, in)
 }
 
-func (h Handlers) newClaimCode(c *endpoint.Call, _ wire.None) (api.ClaimCode, error) {
+func (h Handlers) newClaimCode(c *endpoint.Call, _ wire.None) (signinapi.ClaimCode, error) {
 	code, err := h.Access.NewClaimCode(c.Context())
 	if err != nil {
-		return api.ClaimCode{}, err
+		return signinapi.ClaimCode{}, err
 	}
 	c.Audit("claim code made")
 	return code, nil
 }
 
 // claimCluster creates the first administrator for the holder of the code.
-func (h Handlers) claimCluster(c *endpoint.Call, req wire.Body[api.Claim]) (api.Claimed, error) {
+func (h Handlers) claimCluster(c *endpoint.Call, req wire.Body[signinapi.Claim]) (signinapi.Claimed, error) {
 	in := req.Body
 	if !access.SameOrigin(c.Request) {
-		return api.Claimed{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "cross-site claim requests are not allowed")
+		return signinapi.Claimed{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "cross-site claim requests are not allowed")
 	}
 	if err := h.Access.CheckClaimCode(c, in.Code); err != nil {
-		return api.Claimed{}, err
+		return signinapi.Claimed{}, err
 	}
 	name := odb.CleanName(in.Name)
 	if name == "" {
@@ -118,11 +118,11 @@ func (h Handlers) claimCluster(c *endpoint.Call, req wire.Body[api.Claim]) (api.
 	var faults odb.Faults
 	checkAccountName(name, &faults)
 	if err := faults.Err("claim cluster", ""); err != nil {
-		return api.Claimed{}, err
+		return signinapi.Claimed{}, err
 	}
 	hash, err := h.Access.Hash(c.Context(), in.Password)
 	if err != nil {
-		return api.Claimed{}, err
+		return signinapi.Claimed{}, err
 	}
 	return h.Access.Claim(c, name, hash, in.Session)
 }

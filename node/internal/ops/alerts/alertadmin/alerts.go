@@ -6,7 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/wire"
@@ -16,19 +15,19 @@ import (
 
 // Alerts are the cluster's incidents and their notifications. No method needs the ODB.
 type Alerts interface {
-	List(ctx context.Context) api.Alerts
-	Events(ctx context.Context, incident, after string, limit int) api.AlertEvents
-	Acknowledge(ctx context.Context, id, by string) (api.Alert, error)
-	Mute(ctx context.Context, r api.MuteRequest, by string) (api.AlertMute, error)
+	List(ctx context.Context) alertapi.Alerts
+	Events(ctx context.Context, incident, after string, limit int) alertapi.AlertEvents
+	Acknowledge(ctx context.Context, id, by string) (alertapi.Alert, error)
+	Mute(ctx context.Context, r alertapi.MuteRequest, by string) (alertapi.AlertMute, error)
 	Unmute(ctx context.Context, id, by string) error
-	Test(ctx context.Context, notifier string) (api.NotifierTest, error)
+	Test(ctx context.Context, notifier string) (alertapi.NotifierTest, error)
 }
 
 // Handlers has what the operations need.
 type Handlers struct {
 	Alerts Alerts
 	// Rules returns the effective alert rules.
-	Rules func() []api.AlertRule
+	Rules func() []alertapi.AlertRule
 	// AdmitScheduledMute returns an error unless every member supports mutes that start later.
 	AdmitScheduledMute func(ctx context.Context) error
 }
@@ -46,11 +45,11 @@ func (h Handlers) Routes() []endpoint.Route {
 	}
 }
 
-func (h Handlers) listRules(*endpoint.Call, wire.None) (api.AlertRules, error) {
-	return api.AlertRules{Items: h.Rules()}, nil
+func (h Handlers) listRules(*endpoint.Call, wire.None) (alertapi.AlertRules, error) {
+	return alertapi.AlertRules{Items: h.Rules()}, nil
 }
 
-func (h Handlers) list(c *endpoint.Call, _ wire.None) (api.Alerts, error) {
+func (h Handlers) list(c *endpoint.Call, _ wire.None) (alertapi.Alerts, error) {
 	out := h.Alerts.List(c.Context())
 	if c.SeesServiceErrors() {
 		return out, nil
@@ -62,25 +61,25 @@ func (h Handlers) list(c *endpoint.Call, _ wire.None) (api.Alerts, error) {
 	return out, nil
 }
 
-func (h Handlers) acknowledge(c *endpoint.Call, in wire.ID) (api.Alert, error) {
+func (h Handlers) acknowledge(c *endpoint.Call, in wire.ID) (alertapi.Alert, error) {
 	alert, err := h.Alerts.Acknowledge(c.Context(), in.ID, c.Caller.Account)
 	if err != nil {
-		return api.Alert{}, err
+		return alertapi.Alert{}, err
 	}
 	c.Audit("alert acknowledged", "incident", alert.ID, "rule", alert.Rule, "object", alert.Object)
 	return alert, nil
 }
 
-func (h Handlers) mute(c *endpoint.Call, in wire.Body[api.MuteRequest]) (api.AlertMute, error) {
+func (h Handlers) mute(c *endpoint.Call, in wire.Body[alertapi.MuteRequest]) (alertapi.AlertMute, error) {
 	// An older coordinator would start the mute immediately.
 	if !in.Body.From.IsZero() {
 		if err := h.AdmitScheduledMute(c.Context()); err != nil {
-			return api.AlertMute{}, err
+			return alertapi.AlertMute{}, err
 		}
 	}
 	mute, err := h.Alerts.Mute(c.Context(), in.Body, c.Caller.Account)
 	if err != nil {
-		return api.AlertMute{}, err
+		return alertapi.AlertMute{}, err
 	}
 	c.About("alert-mute", mute.ID)
 	from := ""
@@ -99,16 +98,16 @@ func (h Handlers) unmute(c *endpoint.Call, in wire.ID) (wire.None, error) {
 	return wire.None{}, nil
 }
 
-func (h Handlers) listEvents(c *endpoint.Call, in alertapi.ListAlertEventsInput) (api.AlertEvents, error) {
+func (h Handlers) listEvents(c *endpoint.Call, in alertapi.ListAlertEventsInput) (alertapi.AlertEvents, error) {
 	return h.Alerts.Events(c.Context(), in.Incident, in.After, int(in.Limit)), nil
 }
 
-func (h Handlers) testNotifier(c *endpoint.Call, in wire.Name) (api.NotifierTest, error) {
+func (h Handlers) testNotifier(c *endpoint.Call, in wire.Name) (alertapi.NotifierTest, error) {
 	name := odb.CleanName(in.Name)
 	c.About("notifier", name)
 	result, err := h.Alerts.Test(c.Context(), name)
 	if err != nil {
-		return api.NotifierTest{}, err
+		return alertapi.NotifierTest{}, err
 	}
 	c.Audit("notifier tested", "delivered", result.OK)
 	c.Notes.Failed = !result.OK

@@ -20,10 +20,10 @@ import (
 type Backups interface {
 	// Backup streams the whole cluster to w, encrypted with the passphrase. It returns an Invalid
 	// error for a weak passphrase before it writes anything.
-	Backup(ctx context.Context, passphrase, by string, w io.Writer) (api.Backup, error)
+	Backup(ctx context.Context, passphrase, by string, w io.Writer) (backupapi.Backup, error)
 	// InspectBackup reads a whole backup and describes it. It returns an Invalid error if the file is
 	// damaged or not a backup, or if the passphrase is wrong.
-	InspectBackup(ctx context.Context, passphrase string, r io.Reader) (api.InspectedBackup, error)
+	InspectBackup(ctx context.Context, passphrase string, r io.Reader) (backupapi.InspectedBackup, error)
 }
 
 // Handlers has what the operations need.
@@ -35,7 +35,7 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(backupapi.Backup, h.backup),
+		endpoint.Handle(backupapi.BackupOp, h.backup),
 		endpoint.Handle(backupapi.InspectBackup, h.inspect),
 		endpoint.Handle(backupapi.ListBackupSchedules, h.listSchedules),
 		endpoint.Handle(backupapi.RunBackup, h.run),
@@ -59,7 +59,7 @@ func (h Handlers) lock(conflict string) (unlock func(), err error) {
 
 // backup streams an encrypted backup. A failure before the first bytes is an ordinary error response.
 // A later one is reported in a trailer, and the file is truncated.
-func (h Handlers) backup(c *endpoint.Call, in wire.Body[api.BackupRequest]) (wire.Raw, error) {
+func (h Handlers) backup(c *endpoint.Call, in wire.Body[backupapi.BackupRequest]) (wire.Raw, error) {
 	unlock, err := h.lock("another backup is in progress on this node")
 	if err != nil {
 		return wire.Raw{}, err
@@ -77,7 +77,7 @@ func (h Handlers) backup(c *endpoint.Call, in wire.Body[api.BackupRequest]) (wir
 	if err != nil {
 		return wire.Raw{}, err
 	}
-	c.Writer.Header().Set(api.BackupDone, strings.TrimSpace(string(trailer)))
+	c.Writer.Header().Set(backupapi.BackupDone, strings.TrimSpace(string(trailer)))
 	c.Audit("cluster backed up", "of_revision", done.Revision)
 	return wire.Raw{}, nil
 }
@@ -88,20 +88,20 @@ type backupStream struct{ c *endpoint.Call }
 // Write implements io.Writer.
 func (s backupStream) Write(b []byte) (int, error) {
 	if s.c.BeginStream() {
-		s.c.Writer.Header().Set("Trailer", api.BackupDone+", "+api.BackupFailed)
+		s.c.Writer.Header().Set("Trailer", backupapi.BackupDone+", "+backupapi.BackupFailed)
 		s.c.Writer.WriteHeader(s.c.Status)
 	}
 	return s.c.WriteChunk(b) // a stalled client must not hold the ODB's snapshot open
 }
 
-func (h Handlers) inspect(c *endpoint.Call, in backupapi.InspectBackupInput) (api.InspectedBackup, error) {
+func (h Handlers) inspect(c *endpoint.Call, in backupapi.InspectBackupInput) (backupapi.InspectedBackup, error) {
 	passphrase, err := url.PathUnescape(in.Passphrase)
 	if err != nil || passphrase == "" {
-		return api.InspectedBackup{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the header %s is missing or not percent-encoded", api.PassphraseHeader)
+		return backupapi.InspectedBackup{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the header %s is missing or not percent-encoded", backupapi.PassphraseHeader)
 	}
 	unlock, err := h.lock("another backup is being created or inspected on this node")
 	if err != nil {
-		return api.InspectedBackup{}, err
+		return backupapi.InspectedBackup{}, err
 	}
 	defer unlock()
 	return h.Backups.InspectBackup(c.Context(), passphrase, c.Upload(in.Body))

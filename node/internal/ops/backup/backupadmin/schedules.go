@@ -16,11 +16,11 @@ import (
 
 // Schedules runs the definitions of the kind backup.
 type Schedules interface {
-	List(ctx context.Context) ([]api.BackupSchedule, error)
+	List(ctx context.Context) ([]backupapi.BackupSchedule, error)
 	// Start returns once the backup has started. It returns a Conflict if the schedule is paused or another run is in progress.
-	Start(ctx context.Context, name, by string) (api.BackupSchedule, error)
-	Resume(ctx context.Context, name string) (api.BackupSchedule, error)
-	Files(ctx context.Context, name string) ([]api.BackupFile, error)
+	Start(ctx context.Context, name, by string) (backupapi.BackupSchedule, error)
+	Resume(ctx context.Context, name string) (backupapi.BackupSchedule, error)
+	Files(ctx context.Context, name string) ([]backupapi.BackupFile, error)
 	// Read passes a file of the schedule to use, with its reported size.
 	Read(ctx context.Context, name, file string, use func(content io.Reader, size int64) error) error
 	// Exclusive returns the lock that allows one backup at a time on this node.
@@ -36,22 +36,22 @@ func schedule(c *endpoint.Call, name string) string {
 	return name
 }
 
-func (h Handlers) listSchedules(c *endpoint.Call, _ wire.None) (api.List[api.BackupSchedule], error) {
+func (h Handlers) listSchedules(c *endpoint.Call, _ wire.None) (api.List[backupapi.BackupSchedule], error) {
 	items, err := h.Schedules.List(c.Context())
-	return api.List[api.BackupSchedule]{Items: items}, err
+	return api.List[backupapi.BackupSchedule]{Items: items}, err
 }
 
-func (h Handlers) run(c *endpoint.Call, in wire.Name) (api.BackupSchedule, error) {
+func (h Handlers) run(c *endpoint.Call, in wire.Name) (backupapi.BackupSchedule, error) {
 	return h.Schedules.Start(c.Context(), schedule(c, in.Name), c.Caller.Account)
 }
 
-func (h Handlers) resume(c *endpoint.Call, in wire.Name) (api.BackupSchedule, error) {
+func (h Handlers) resume(c *endpoint.Call, in wire.Name) (backupapi.BackupSchedule, error) {
 	return h.Schedules.Resume(c.Context(), schedule(c, in.Name))
 }
 
-func (h Handlers) listFiles(c *endpoint.Call, in wire.Name) (api.List[api.BackupFile], error) {
+func (h Handlers) listFiles(c *endpoint.Call, in wire.Name) (api.List[backupapi.BackupFile], error) {
 	items, err := h.Schedules.Files(c.Context(), schedule(c, in.Name))
-	return api.List[api.BackupFile]{Items: items}, err
+	return api.List[backupapi.BackupFile]{Items: items}, err
 }
 
 // download withholds the last byte until the file is known to end there, so that a client

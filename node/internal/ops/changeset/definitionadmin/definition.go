@@ -17,37 +17,37 @@ import (
 	"signalbox.internal/odb"
 )
 
-func (h Handlers) listKinds(c *endpoint.Call, _ wire.None) (api.List[api.Kind], error) {
+func (h Handlers) listKinds(c *endpoint.Call, _ wire.None) (api.List[definitionapi.Kind], error) {
 	snap, err := c.Readable()
 	if err != nil {
-		return api.List[api.Kind]{}, err
+		return api.List[definitionapi.Kind]{}, err
 	}
-	var items []api.Kind
+	var items []definitionapi.Kind
 	for _, k := range odb.Kinds() {
 		kind, err := h.kindOf(c.Context(), k, snap)
 		if err != nil {
-			return api.List[api.Kind]{}, err
+			return api.List[definitionapi.Kind]{}, err
 		}
 		items = append(items, kind)
 	}
-	return api.List[api.Kind]{Items: items}, nil
+	return api.List[definitionapi.Kind]{Items: items}, nil
 }
 
-func (h Handlers) showKind(c *endpoint.Call, in definitionapi.ShowKindInput) (api.Kind, error) {
+func (h Handlers) showKind(c *endpoint.Call, in definitionapi.ShowKindInput) (definitionapi.Kind, error) {
 	k, ok := odb.KindNamed(in.Kind)
 	if !ok {
-		return api.Kind{}, odb.UnknownKind(in.Kind)
+		return definitionapi.Kind{}, odb.UnknownKind(in.Kind)
 	}
 	snap, err := c.Readable()
 	if err != nil {
-		return api.Kind{}, err
+		return definitionapi.Kind{}, err
 	}
 	return h.kindOf(c.Context(), k, snap)
 }
 
-func (h Handlers) kindOf(ctx context.Context, k odb.Kind, snap *odb.Snapshot) (api.Kind, error) {
+func (h Handlers) kindOf(ctx context.Context, k odb.Kind, snap *odb.Snapshot) (definitionapi.Kind, error) {
 	schema, err := endpoint.Marshal(h.kindSchema(ctx, k))
-	return api.Kind{
+	return definitionapi.Kind{
 		Name: k.Name, Title: k.Title, Help: k.Help, Fields: odb.Fields(k.New()),
 		Schema: schema, Count: len(snap.List(k.Name)), Fixed: k.Fixed, Pings: k.Pings,
 	}, err

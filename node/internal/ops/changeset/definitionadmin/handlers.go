@@ -18,11 +18,11 @@ func (h Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(definitionapi.ListKinds, h.listKinds),
 		endpoint.Handle(definitionapi.ShowKind, h.showKind),
 		endpoint.Handle(definitionapi.ListDefinitions, h.listDefinitions).Before(endpoint.RequireKind),
-		endpoint.Handle(definitionapi.CreateDefinition, h.createDefinition),
+		endpoint.Handle(definitionapi.CreateDefinitionOp, h.createDefinition),
 		endpoint.Handle(definitionapi.ShowDefinition, h.showDefinition),
 		endpoint.Handle(definitionapi.PutDefinition, h.putDefinition).Before(requireCondition),
 		endpoint.Handle(definitionapi.DeleteDefinition, h.deleteDefinition),
-		endpoint.Handle(definitionapi.RenameDefinition, h.renameDefinition).Before(requireCondition),
+		endpoint.Handle(definitionapi.RenameDefinitionOp, h.renameDefinition).Before(requireCondition),
 		endpoint.Handle(definitionapi.ReviewSetting, h.reviewSetting),
 		endpoint.Handle(definitionapi.ListReferences, h.showReferences),
 	}

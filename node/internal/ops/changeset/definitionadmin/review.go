@@ -3,7 +3,6 @@ package definitionadmin
 import (
 	"slices"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/storage/adoption"
@@ -12,21 +11,21 @@ import (
 )
 
 // reviewSetting decides the setting for which the to-do list has a definition.
-func (h Handlers) reviewSetting(c *endpoint.Call, in definitionapi.ReviewSettingInput) (api.Written, error) {
+func (h Handlers) reviewSetting(c *endpoint.Call, in definitionapi.ReviewSettingInput) (definitionapi.Written, error) {
 	if err := changeset.MayChangeKind(c, in.Kind); err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	snap, def, err := c.Find(in.Kind, odb.CleanName(in.Name))
 	if err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	undecided, err := h.Changes.Adoption.Undecided(c.Context(), snap)
 	if err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	i := slices.IndexFunc(undecided, func(s adoption.Setting) bool { return s.Concerns(def) })
 	if i < 0 {
-		return api.Written{}, conflict(def, "%s has no setting to review; another user may have decided it", def.Key())
+		return definitionapi.Written{}, conflict(def, "%s has no setting to review; another user may have decided it", def.Key())
 	}
 	if in.Body.Adopt {
 		return h.adopt(c, undecided[i])
@@ -34,25 +33,25 @@ func (h Handlers) reviewSetting(c *endpoint.Call, in definitionapi.ReviewSetting
 	return h.keep(c, undecided[i])
 }
 
-func (h Handlers) adopt(c *endpoint.Call, s adoption.Setting) (api.Written, error) {
+func (h Handlers) adopt(c *endpoint.Call, s adoption.Setting) (definitionapi.Written, error) {
 	def := s.Definition
 	if s.Integrations != nil {
-		return api.Written{}, odb.Errorf(odb.Invalid, "review", def.Key(), "there is no value to adopt: %s", s.Reason)
+		return definitionapi.Written{}, odb.Errorf(odb.Invalid, "review", def.Key(), "there is no value to adopt: %s", s.Reason)
 	}
 	if s.Safe == "" {
-		return api.Written{}, odb.Errorf(odb.Invalid, "review", def.Key(), "the safe value of %s is not known; set that field in the definition", s.Field)
+		return definitionapi.Written{}, odb.Errorf(odb.Invalid, "review", def.Key(), "the safe value of %s is not known; set that field in the definition", s.Field)
 	}
 	return h.save(c, target{def.Kind, def.Name, condition{version: def.Version}, "adopt the safe value of " + s.Field, ""}, s.Adopted())
 }
 
-func (h Handlers) keep(c *endpoint.Call, s adoption.Setting) (api.Written, error) {
+func (h Handlers) keep(c *endpoint.Call, s adoption.Setting) (definitionapi.Written, error) {
 	def := s.Definition
 	if !s.Pinned {
-		return api.Written{}, odb.Errorf(odb.Invalid, "review", def.Key(), "%s cannot be kept: %s", s.Field, s.Reason)
+		return definitionapi.Written{}, odb.Errorf(odb.Invalid, "review", def.Key(), "%s cannot be kept: %s", s.Field, s.Reason)
 	}
 	if err := h.Changes.Adoption.Keep(c.Context(), s); err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	c.Audit("pinned setting kept", "definition", def.Key(), "field", s.Field)
-	return api.Written{Definition: def.Public(), Running: h.Changes.Runs(def.Revision)}, nil
+	return definitionapi.Written{Definition: def.Public(), Running: h.Changes.Runs(def.Revision)}, nil
 }

@@ -14,28 +14,29 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/wire/definitionapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
 // createDefinition makes a definition that must not exist.
-func (h Handlers) createDefinition(c *endpoint.Call, in definitionapi.CreateDefinitionInput) (api.Written, error) {
+func (h Handlers) createDefinition(c *endpoint.Call, in definitionapi.CreateDefinitionInput) (definitionapi.Written, error) {
 	reason, err := c.Reason(in.Body.Reason)
 	if err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	c.About(in.Kind, in.Body.Name)
 	return h.save(c, target{in.Kind, odb.CleanName(in.Body.Name), condition{create: true}, reason, "/name"}, in.Body.Spec)
 }
 
 // putDefinition replaces a definition, or creates one with If-None-Match: *.
-func (h Handlers) putDefinition(c *endpoint.Call, in definitionapi.PutDefinitionInput) (api.Written, error) {
+func (h Handlers) putDefinition(c *endpoint.Call, in definitionapi.PutDefinitionInput) (definitionapi.Written, error) {
 	cond, err := conditionOf(c)
 	if err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	reason, err := c.Reason(in.Body.Reason)
 	if err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	return h.save(c, target{in.Kind, odb.CleanName(in.Name), cond, reason, ""}, in.Body.Spec)
 }
@@ -49,87 +50,87 @@ type target struct {
 }
 
 // save writes one spec: decoded, sealed, compared, applied.
-func (h Handlers) save(c *endpoint.Call, t target, spec json.RawMessage) (api.Written, error) {
+func (h Handlers) save(c *endpoint.Call, t target, spec json.RawMessage) (definitionapi.Written, error) {
 	if _, ok := odb.KindNamed(t.kind); !ok {
-		return api.Written{}, odb.UnknownKind(t.kind)
+		return definitionapi.Written{}, odb.UnknownKind(t.kind)
 	}
 	if err := changeset.MayChangeKind(c, t.kind); err != nil { // before the comparison, which would confirm a guessed secret
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	if err := odb.CheckName(t.name); err != nil {
-		return api.Written{}, odb.Faults{{Pointer: t.namePlace, Message: err.Error()}}.Err("save", t.kind)
+		return definitionapi.Written{}, odb.Faults{{Pointer: t.namePlace, Message: err.Error()}}.Err("save", t.kind)
 	}
 	snap, err := c.Env.Newest(c.Context())
 	if err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	def, exists := snap.Get(t.kind, t.name)
 	if err := t.cond.holds(t.kind, t.name, def, exists); err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	after, err := h.Changes.Canonical(c, snap, t.kind, t.name, spec)
 	if err != nil {
-		return api.Written{}, endpoint.SpecFaults(err)
+		return definitionapi.Written{}, endpoint.SpecFaults(err)
 	}
 	ignored := specwarnings.Texts(specwarnings.Ignored(t.kind, t.name, spec))
 	if exists && bytes.Equal(def.Spec, after) {
 		warnings := slices.Concat(ignored, specwarnings.Texts(h.Changes.Warnings.Definition(def.Kind, def.Name, def.Spec, snap)))
 		c.Writer.Header().Set("ETag", changeset.ETag(def.Version))
-		return api.Written{Definition: def.Public(), Running: h.Changes.Runs(def.Revision), Problems: h.Changes.ProblemsOf(def), Warnings: warnings}, nil
+		return definitionapi.Written{Definition: def.Public(), Running: h.Changes.Runs(def.Revision), Problems: h.Changes.ProblemsOf(def), Warnings: warnings}, nil
 	}
 	if err := specwarnings.CheckWSDL(t.kind, t.name, after); err != nil {
-		return api.Written{}, endpoint.SpecFaults(err)
+		return definitionapi.Written{}, endpoint.SpecFaults(err)
 	}
 	change := odb.Change{Op: odb.Create, Kind: t.kind, Name: t.name, Spec: after}
 	if exists {
 		change.Op, change.Base = odb.Update, def.Version
 	}
 	if err := h.Changes.Warnings.CheckKeyPairs(snap, []odb.Change{change}); err != nil {
-		return api.Written{}, endpoint.SpecFaults(err)
+		return definitionapi.Written{}, endpoint.SpecFaults(err)
 	}
 	if err := h.Changes.CheckRules(c, snap, []odb.Change{change}); err != nil {
-		return api.Written{}, endpoint.SpecFaults(err)
+		return definitionapi.Written{}, endpoint.SpecFaults(err)
 	}
 	if err := h.Changes.Tools.Check(c.Context(), snap, []odb.Change{change}, nil); err != nil {
-		return api.Written{}, endpoint.SpecFaults(err)
+		return definitionapi.Written{}, endpoint.SpecFaults(err)
 	}
 	return h.written(c, t.reason, change, ignored...)
 }
 
 // renameDefinition gives a definition another name; what refers to it follows.
-func (h Handlers) renameDefinition(c *endpoint.Call, in definitionapi.RenameDefinitionInput) (api.Written, error) {
+func (h Handlers) renameDefinition(c *endpoint.Call, in definitionapi.RenameDefinitionInput) (definitionapi.Written, error) {
 	cond, err := conditionOf(c)
 	if err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	reason, err := c.Reason(in.Body.Reason)
 	if err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	kind, name, to := in.Kind, odb.CleanName(in.Name), odb.CleanName(in.Body.Name)
 	if k, ok := odb.KindNamed(kind); ok && k.Fixed {
-		return api.Written{}, odb.Errorf(odb.Invalid, "rename", kind+"/"+name, "the name of a %s is set in its code; rename it there and redeploy", kind)
+		return definitionapi.Written{}, odb.Errorf(odb.Invalid, "rename", kind+"/"+name, "the name of a %s is set in its code; rename it there and redeploy", kind)
 	}
 	if err := odb.CheckName(to); err != nil {
-		return api.Written{}, odb.Faults{{Pointer: "/name", Message: err.Error()}}.Err("rename", kind+"/"+name)
+		return definitionapi.Written{}, odb.Faults{{Pointer: "/name", Message: err.Error()}}.Err("rename", kind+"/"+name)
 	}
 	snap, def, err := h.basis(c, kind, name, cond)
 	if err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	if other, taken := snap.Get(kind, to); taken {
-		return api.Written{}, conflict(other, "%s %q already exists", kind, to)
+		return definitionapi.Written{}, conflict(other, "%s %q already exists", kind, to)
 	}
 	spec, err := odb.Decode(kind, def.Spec)
 	if err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	if err := h.Changes.Sealer.Reseal(kind, name, to, spec); err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	after, err := odb.Encode(spec)
 	if err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	return h.written(c, reason, odb.Change{Op: odb.Rename, Kind: kind, Name: name, NewName: to, Spec: after, Base: def.Version})
 }
@@ -151,25 +152,25 @@ func (h Handlers) basis(c *endpoint.Call, kind, name string, cond condition) (*o
 }
 
 // deleteDefinition deletes a definition that nothing refers to.
-func (h Handlers) deleteDefinition(c *endpoint.Call, in definitionapi.DeleteDefinitionInput) (api.Applied, error) {
+func (h Handlers) deleteDefinition(c *endpoint.Call, in definitionapi.DeleteDefinitionInput) (revisionapi.Applied, error) {
 	cond, err := conditionOf(c)
 	if err != nil {
-		return api.Applied{}, err
+		return revisionapi.Applied{}, err
 	}
 	reason, err := c.Reason("")
 	if err != nil {
-		return api.Applied{}, err
+		return revisionapi.Applied{}, err
 	}
 	kind, name := in.Kind, odb.CleanName(in.Name)
 	_, def, err := h.basis(c, kind, name, cond)
 	if err != nil {
-		return api.Applied{}, err
+		return revisionapi.Applied{}, err
 	}
 	return h.Changes.Abandoning().Apply(c, reason, []odb.Change{{Op: odb.Delete, Kind: kind, Name: name, Base: def.Version}})
 }
 
 // written applies one change and answers with the definition after it.
-func (h Handlers) written(c *endpoint.Call, reason string, change odb.Change, warnings ...string) (api.Written, error) {
+func (h Handlers) written(c *endpoint.Call, reason string, change odb.Change, warnings ...string) (definitionapi.Written, error) {
 	rev, err := h.Changes.Abandoning().Commit(c, reason, []odb.Change{change})
 	name := change.Name
 	switch {
@@ -179,11 +180,11 @@ func (h Handlers) written(c *endpoint.Call, reason string, change odb.Change, wa
 		err = endpoint.SpecFaults(err)
 	}
 	if err != nil {
-		return api.Written{}, err
+		return definitionapi.Written{}, err
 	}
 	i := slices.IndexFunc(rev.Changes, func(e odb.LogEntry) bool { return e.Kind == change.Kind && e.Name == name })
 	if i < 0 {
-		return api.Written{}, errors.New("the committed revision " + strconv.FormatInt(rev.Revision, 10) + " does not contain its own change")
+		return definitionapi.Written{}, errors.New("the committed revision " + strconv.FormatInt(rev.Revision, 10) + " does not contain its own change")
 	}
 	e := rev.Changes[i]
 	def := odb.Definition{ID: e.ID, Kind: e.Kind, Name: e.Name, Version: e.Version, Revision: rev.Revision, Spec: e.After, Updated: rev.At}
@@ -194,5 +195,5 @@ func (h Handlers) written(c *endpoint.Call, reason string, change odb.Change, wa
 		c.Writer.Header().Set("Location", api.Prefix+"/definitions/"+url.PathEscape(def.Kind)+"/"+url.PathEscape(def.Name))
 	}
 	warnings = slices.Concat(warnings, specwarnings.Texts(h.Changes.Warnings.Definition(def.Kind, def.Name, def.Spec, c.Env.Running())), h.Changes.Backlog.CommittedOrphans(c.Context(), rev))
-	return api.Written{Definition: def.Public(), Changed: true, Running: running, Problems: h.Changes.ProblemsOf(changeset.ChangedBy(rev)...), Warnings: warnings}, nil
+	return definitionapi.Written{Definition: def.Public(), Changed: true, Running: running, Problems: h.Changes.ProblemsOf(changeset.ChangedBy(rev)...), Warnings: warnings}, nil
 }

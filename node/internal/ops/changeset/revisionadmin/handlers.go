@@ -25,8 +25,8 @@ func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
 		endpoint.Handle(revisionapi.DefinitionHistory, h.definitionHistory).Before(endpoint.RequireKind),
 		endpoint.Handle(revisionapi.History, h.history),
-		endpoint.Handle(revisionapi.Diff, h.compare),
-		endpoint.Handle(revisionapi.State, h.state),
+		endpoint.Handle(revisionapi.GetDiff, h.compare),
+		endpoint.Handle(revisionapi.GetState, h.state),
 		endpoint.Handle(revisionapi.Rollback, h.rollback),
 	}
 }

@@ -12,34 +12,34 @@ import (
 )
 
 // history lists revisions, newest first.
-func (h Handlers) history(c *endpoint.Call, in revisionapi.HistoryInput) (api.List[api.Revision], error) {
+func (h Handlers) history(c *endpoint.Call, in revisionapi.HistoryInput) (api.List[revisionapi.Revision], error) {
 	q := odb.HistoryQuery{Kind: in.Kind, Name: in.Name}
 	if q.Kind != "" {
 		if _, ok := odb.KindNamed(q.Kind); !ok {
-			return api.List[api.Revision]{}, odb.UnknownKind(q.Kind)
+			return api.List[revisionapi.Revision]{}, odb.UnknownKind(q.Kind)
 		}
 	}
 	if q.Name != "" && q.Kind == "" {
-		return api.List[api.Revision]{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "name requires kind, because definitions of different kinds can share a name")
+		return api.List[revisionapi.Revision]{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "name requires kind, because definitions of different kinds can share a name")
 	}
 	found, next, err := readPage(c, q, in.Page, historyFilterOf(in))
 	if err != nil {
-		return api.List[api.Revision]{}, err
+		return api.List[revisionapi.Revision]{}, err
 	}
-	items := make([]api.Revision, len(found))
+	items := make([]revisionapi.Revision, len(found))
 	for i, r := range found {
 		items[i] = changeset.RevisionOf(r, in.Diff, nil)
 	}
-	return api.List[api.Revision]{Items: items, Next: next}, nil
+	return api.List[revisionapi.Revision]{Items: items, Next: next}, nil
 }
 
 // definitionHistory lists the revisions that touched one definition, with what
 // they changed in it, under whatever name it had then.
-func (h Handlers) definitionHistory(c *endpoint.Call, in revisionapi.DefinitionHistoryInput) (api.List[api.Revision], error) {
+func (h Handlers) definitionHistory(c *endpoint.Call, in revisionapi.DefinitionHistoryInput) (api.List[revisionapi.Revision], error) {
 	kind, name := in.Kind, odb.CleanName(in.Name)
 	found, next, err := readPage(c, odb.HistoryQuery{Kind: kind, Name: name}, in.Page, nil)
 	if err != nil {
-		return api.List[api.Revision]{}, err
+		return api.List[revisionapi.Revision]{}, err
 	}
 	ids := map[string]bool{}
 	if snap, err := c.Readable(); err == nil {
@@ -48,7 +48,7 @@ func (h Handlers) definitionHistory(c *endpoint.Call, in revisionapi.DefinitionH
 		}
 	}
 	if len(found) == 0 && len(ids) == 0 && in.Before == nil {
-		return api.List[api.Revision]{}, endpoint.NotFound(kind, name)
+		return api.List[revisionapi.Revision]{}, endpoint.NotFound(kind, name)
 	}
 	for _, r := range found {
 		for _, e := range r.Changes {
@@ -57,11 +57,11 @@ func (h Handlers) definitionHistory(c *endpoint.Call, in revisionapi.DefinitionH
 			}
 		}
 	}
-	items := make([]api.Revision, len(found))
+	items := make([]revisionapi.Revision, len(found))
 	for i, r := range found {
 		items[i] = changeset.RevisionOf(r, true, func(e odb.LogEntry) bool { return ids[e.ID] })
 	}
-	return api.List[api.Revision]{Items: items, Next: next}, nil
+	return api.List[revisionapi.Revision]{Items: items, Next: next}, nil
 }
 
 // maxRevisions is one less than what the store answers at a time, so that it
@@ -86,19 +86,19 @@ func readPage(c *endpoint.Call, q odb.HistoryQuery, p revisionapi.Page, f *histo
 }
 
 // compare tells what differs between two revisions.
-func (h Handlers) compare(c *endpoint.Call, in revisionapi.DiffInput) (api.Diff, error) {
+func (h Handlers) compare(c *endpoint.Call, in revisionapi.DiffInput) (revisionapi.Diff, error) {
 	if in.From == nil {
-		return api.Diff{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the query parameter from is required: the revision to compare with")
+		return revisionapi.Diff{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the query parameter from is required: the revision to compare with")
 	}
 	before, err := c.Env.At(c.Context(), *in.From)
 	if err != nil {
-		return api.Diff{}, err
+		return revisionapi.Diff{}, err
 	}
 	after, err := stateAt(c, in.To)
 	if err != nil {
-		return api.Diff{}, err
+		return revisionapi.Diff{}, err
 	}
-	return api.Diff{From: *in.From, To: after.Revision(), Changes: changeset.ChangesOf(odb.PlanTo(before, after))}, nil
+	return revisionapi.Diff{From: *in.From, To: after.Revision(), Changes: changeset.ChangesOf(odb.PlanTo(before, after))}, nil
 }
 
 // stateAt returns the configuration as of a revision, or the newest if that is nil.
@@ -110,12 +110,12 @@ func stateAt(c *endpoint.Call, revision *int64) (*odb.Snapshot, error) {
 }
 
 // state lists every definition as of a revision.
-func (h Handlers) state(c *endpoint.Call, in revisionapi.StateInput) (api.State, error) {
+func (h Handlers) state(c *endpoint.Call, in revisionapi.StateInput) (revisionapi.State, error) {
 	snap, err := stateAt(c, in.Revision)
 	if err != nil {
-		return api.State{}, err
+		return revisionapi.State{}, err
 	}
-	out := api.State{Revision: snap.Revision(), Definitions: []odb.Definition{}}
+	out := revisionapi.State{Revision: snap.Revision(), Definitions: []odb.Definition{}}
 	for d := range snap.All() {
 		out.Definitions = append(out.Definitions, d.Public())
 	}

@@ -5,30 +5,30 @@ import (
 	"slices"
 	"strconv"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
 // rollback restores the state of an earlier revision in a new one.
-func (h Handlers) rollback(c *endpoint.Call, in wire.Body[api.RollbackRequest]) (api.Applied, error) {
+func (h Handlers) rollback(c *endpoint.Call, in wire.Body[revisionapi.RollbackRequest]) (revisionapi.Applied, error) {
 	reason, err := c.Reason(in.Body.Reason)
 	if err != nil {
-		return api.Applied{}, err
+		return revisionapi.Applied{}, err
 	}
 	if in.Body.Revision < 1 {
-		return api.Applied{}, odb.Faults{{Pointer: "/revision", Message: "must be 1 or greater"}}.Err("roll back", "")
+		return revisionapi.Applied{}, odb.Faults{{Pointer: "/revision", Message: "must be 1 or greater"}}.Err("roll back", "")
 	}
 	target, err := h.Changes.Restorable(c, in.Body.Revision, !in.Body.DryRun)
 	if err != nil {
-		return api.Applied{}, err
+		return revisionapi.Applied{}, err
 	}
 	in.Body.Reason = cmp.Or(reason, "roll back to revision "+strconv.FormatInt(in.Body.Revision, 10))
-	var out api.Applied
+	var out revisionapi.Applied
 	err = h.Changes.OnNewest(c, func(now *odb.Snapshot, last bool) (err error) {
 		out, err = h.rollBackTo(c, now, target, in.Body, last)
 		return err
@@ -37,10 +37,10 @@ func (h Handlers) rollback(c *endpoint.Call, in wire.Body[api.RollbackRequest]) 
 }
 
 // rollBackTo restores the definitions and the origins of target.
-func (h Handlers) rollBackTo(c *endpoint.Call, now, target *odb.Snapshot, in api.RollbackRequest, lastAttempt bool) (api.Applied, error) {
+func (h Handlers) rollBackTo(c *endpoint.Call, now, target *odb.Snapshot, in revisionapi.RollbackRequest, lastAttempt bool) (revisionapi.Applied, error) {
 	planned, retained, err := project.History(c.Env.Store.History).Rollback(c.Context(), now, target)
 	if err != nil {
-		return api.Applied{}, err
+		return revisionapi.Applied{}, err
 	}
 	notes := slices.Concat(retained, changeset.NoticeTexts(h.Changes.Secrets(c).Restored(now, planned)), h.Promotions.ReactivatedFailures(c, now, planned, false))
 	p := changeset.Promotion{Snap: now, Changes: odb.Changes(planned)}
@@ -51,10 +51,10 @@ func (h Handlers) rollBackTo(c *endpoint.Call, now, target *odb.Snapshot, in api
 	switch {
 	case in.DryRun:
 		if err := cmp.Or(odb.CheckGrowth(now, p.Changes), h.Changes.CheckSupport(c, p.Changes), h.Changes.Backlog.CheckConsumers(c.Context(), now, p.Changes)); err != nil {
-			return api.Applied{}, err
+			return revisionapi.Applied{}, err
 		}
 		warnings := slices.Concat(h.lostSecrets(target, planned), notes, h.Changes.Backlog.PlannedOrphans(c.Context(), now, planned), h.Changes.Warnings.Changes(planned, target))
-		return api.Applied{Revision: now.Revision(), Changes: changeset.ChangesOf(planned), DryRun: true, Running: h.Changes.Runs(now.Revision()), Warnings: warnings}, nil
+		return revisionapi.Applied{Revision: now.Revision(), Changes: changeset.ChangesOf(planned), DryRun: true, Running: h.Changes.Runs(now.Revision()), Warnings: warnings}, nil
 	case len(planned) == 0:
 		out := h.Changes.Unchanged(now)
 		out.Warnings = notes

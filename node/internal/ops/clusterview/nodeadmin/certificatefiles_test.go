@@ -32,7 +32,7 @@ func upload(t *testing.T, password string, contents ...string) (nodeapi.Uploaded
 		body.Files = append(body.Files, nodeapi.CertificateFile{Name: "file", Content: []byte(content)})
 	}
 	sealer := &recordingSealer{}
-	out, err := Handlers{Sealer: sealer}.readCertificateFiles(nil, wire.Body[nodeapi.CertificateUpload]{Body: body})
+	out, err := Handlers{Sealer: sealer}.readCertificateFiles(nil, wire.WithBody(body))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -101,7 +101,7 @@ func TestDescribeCertificates(t *testing.T) {
 	ca := testkit.Issue(t, nil, testkit.Wanted{Subject: "CA", CA: true})
 	leaf := testkit.Issue(t, ca, testkit.Wanted{Hosts: []string{"shop.example", "10.0.0.7"}})
 	texts := nodeapi.CertificateTexts{Texts: []string{"", ca.Cert + leaf.PKCS + leaf.Cert, leaf.Cert[:200]}}
-	items := must(describeCertificates(nil, wire.Body[nodeapi.CertificateTexts]{Body: texts}))(t).Items
+	items := must(describeCertificates(nil, wire.WithBody(texts)))(t).Items
 	if items[0].Summary != nil || items[2].Summary != nil {
 		t.Errorf("an unreadable text was described: %+v", items)
 	}

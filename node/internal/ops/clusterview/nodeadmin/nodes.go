@@ -5,7 +5,6 @@ import (
 	"context"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/nodeapi"
@@ -14,19 +13,19 @@ import (
 
 // Nodes inspects and changes the cluster's nodes. A name can also be an ID.
 type Nodes interface {
-	Topology(ctx context.Context) api.Topology
-	Certificates(ctx context.Context) api.Certificates
+	Topology(ctx context.Context) nodeapi.Topology
+	Certificates(ctx context.Context) nodeapi.Certificates
 	// Node returns a node's own report.
-	Node(ctx context.Context, name string) (api.NodeDetail, error)
+	Node(ctx context.Context, name string) (nodeapi.NodeDetail, error)
 	// Rotate sets a node's rotation state, and returns once every reachable node has read it.
-	Rotate(ctx context.Context, name string, r odb.Rotation) (api.Node, error)
+	Rotate(ctx context.Context, name string, r odb.Rotation) (nodeapi.Node, error)
 	// Weigh sets a node's share of the requests.
-	Weigh(ctx context.Context, name string, weight int) (api.Node, error)
+	Weigh(ctx context.Context, name string, weight int) (nodeapi.Node, error)
 	// Remove evicts a node permanently.
 	Remove(ctx context.Context, name string) error
 	// Restart shuts a node down gracefully and returns its previous state. It returns a Conflict if
 	// no supervisor would start the node again.
-	Restart(ctx context.Context, name string) (api.Node, error)
+	Restart(ctx context.Context, name string) (nodeapi.Node, error)
 }
 
 // Buffers records the readings that are lost with a node.
@@ -45,59 +44,59 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(nodeapi.Topology, h.topology),
+		endpoint.Handle(nodeapi.GetTopology, h.topology),
 		endpoint.Handle(nodeapi.GetNode, h.getNode),
-		endpoint.Handle(nodeapi.SetRotation, h.setRotation),
-		endpoint.Handle(nodeapi.SetWeight, h.setWeight),
+		endpoint.Handle(nodeapi.SetRotationOp, h.setRotation),
+		endpoint.Handle(nodeapi.SetWeightOp, h.setWeight),
 		endpoint.Handle(nodeapi.RemoveNode, h.removeNode),
 		endpoint.Handle(nodeapi.RestartNode, h.restartNode),
 		endpoint.Handle(nodeapi.ListCertificates, h.listCertificates),
 		endpoint.Handle(nodeapi.DescribeCertificates, describeCertificates),
 		endpoint.Handle(nodeapi.ReadCertificateFiles, h.readCertificateFiles),
-		endpoint.Handle(nodeapi.Balancer, h.balancer),
+		endpoint.Handle(nodeapi.GetBalancer, h.balancer),
 		endpoint.Handle(nodeapi.RunningRequests, h.running),
 		endpoint.Handle(nodeapi.FailedRequests, h.failed),
 	}
 }
 
-func (h Handlers) topology(c *endpoint.Call, _ wire.None) (api.Topology, error) {
+func (h Handlers) topology(c *endpoint.Call, _ wire.None) (nodeapi.Topology, error) {
 	return h.Nodes.Topology(c.Context()), nil
 }
 
-func (h Handlers) getNode(c *endpoint.Call, in wire.Name) (api.NodeDetail, error) {
+func (h Handlers) getNode(c *endpoint.Call, in wire.Name) (nodeapi.NodeDetail, error) {
 	return h.Nodes.Node(c.Context(), in.Name)
 }
 
-func (h Handlers) setRotation(c *endpoint.Call, in wire.NameAndBody[api.SetRotation]) (api.Node, error) {
+func (h Handlers) setRotation(c *endpoint.Call, in wire.NameAndBody[nodeapi.SetRotation]) (nodeapi.Node, error) {
 	rotation := in.Body.Rotation
 	var faults odb.Faults
 	if !rotation.Valid() {
 		faults.Add("/rotation", "invalid rotation %.40q; expected online, draining or maintenance", rotation)
 	}
 	if err := faults.Err("set rotation", in.Name); err != nil {
-		return api.Node{}, err
+		return nodeapi.Node{}, err
 	}
 	n, err := h.Nodes.Rotate(c.Context(), in.Name, rotation)
 	if err != nil {
-		return api.Node{}, err
+		return nodeapi.Node{}, err
 	}
 	c.About("node", n.Name)
 	c.Audit("rotation set", "rotation", string(rotation))
 	return n, nil
 }
 
-func (h Handlers) setWeight(c *endpoint.Call, in wire.NameAndBody[api.SetWeight]) (api.Node, error) {
+func (h Handlers) setWeight(c *endpoint.Call, in wire.NameAndBody[nodeapi.SetWeight]) (nodeapi.Node, error) {
 	weight := in.Body.Weight
 	var faults odb.Faults
 	if weight == nil {
 		faults.Add("/weight", "is required and must be 0 to %d; the default weight is %d", odb.MaxWeight, odb.UsualWeight)
 	}
 	if err := faults.Err("set weight", in.Name); err != nil {
-		return api.Node{}, err
+		return nodeapi.Node{}, err
 	}
 	n, err := h.Nodes.Weigh(c.Context(), in.Name, *weight)
 	if err != nil {
-		return api.Node{}, err
+		return nodeapi.Node{}, err
 	}
 	c.About("node", n.Name)
 	c.Audit("weight set", "weight", *weight)
@@ -127,20 +126,20 @@ func (h Handlers) recordBuffers(c *endpoint.Call, node string) (attrs []any) {
 	return attrs
 }
 
-func (h Handlers) restartNode(c *endpoint.Call, in wire.Name) (api.Node, error) {
+func (h Handlers) restartNode(c *endpoint.Call, in wire.Name) (nodeapi.Node, error) {
 	n, err := h.Nodes.Restart(c.Context(), in.Name)
 	if err != nil {
-		return api.Node{}, err
+		return nodeapi.Node{}, err
 	}
 	c.About("node", n.Name)
 	c.Audit("node restarts")
 	return n, nil
 }
 
-func (h Handlers) listCertificates(c *endpoint.Call, _ wire.None) (api.Certificates, error) {
+func (h Handlers) listCertificates(c *endpoint.Call, _ wire.None) (nodeapi.Certificates, error) {
 	out := h.Nodes.Certificates(c.Context())
 	if out.Nodes == nil {
-		out.Nodes = []api.NodeCertificate{}
+		out.Nodes = []nodeapi.NodeCertificate{}
 	}
 	return out, nil
 }

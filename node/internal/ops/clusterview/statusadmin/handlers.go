@@ -5,10 +5,13 @@ import (
 	"context"
 	"net/http"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/telemetry/events"
+	"signalbox.internal/node/wire/connectionapi"
+	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/pauseapi"
 	"signalbox.internal/node/wire/statusapi"
 )
 
@@ -16,10 +19,10 @@ import (
 type Cluster interface {
 	// Ready reports whether this node is serving.
 	Ready() bool
-	Status(ctx context.Context) api.Status
-	NodesWithDetails(ctx context.Context, p content.Permission) []api.Node
+	Status(ctx context.Context) statusapi.Status
+	NodesWithDetails(ctx context.Context, p content.Permission) []nodeapi.Node
 	// Problems returns the definitions that are not active, for every node that responds.
-	Problems(ctx context.Context) []api.NodeProblem
+	Problems(ctx context.Context) []statusapi.NodeProblem
 }
 
 // Handlers has what the operations need.
@@ -30,13 +33,13 @@ type Handlers struct {
 	Metrics   http.Handler // writes the Prometheus text format
 
 	// Stats returns the live metrics of this node, or of all nodes.
-	Stats func(ctx context.Context, all bool) api.Stats
+	Stats func(ctx context.Context, all bool) statusapi.Stats
 	// Connections returns the health of the outgoing connections on this node, or on all nodes.
-	Connections func(ctx context.Context, all bool) []api.Connection
+	Connections func(ctx context.Context, all bool) []connectionapi.Connection
 	// Health returns the state and the most severe findings. It blocks for a few seconds at most.
-	Health func(ctx context.Context) api.ClusterHealth
+	Health func(ctx context.Context) healthapi.ClusterHealth
 	// Pause returns nil unless the cluster is paused.
-	Pause func() *api.ClusterPause
+	Pause func() *pauseapi.ClusterPause
 
 	// JobWarnings and IntegrationWarnings add to the warnings of the status.
 	JobWarnings         func(ctx context.Context) []string
@@ -46,13 +49,13 @@ type Handlers struct {
 // Routes returns the operations with their handlers. Package admin serves the OpenAPI document.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(statusapi.Health, h.health),
-		endpoint.Handle(statusapi.Status, h.Status),
+		endpoint.Handle(statusapi.GetHealth, h.health),
+		endpoint.Handle(statusapi.GetStatus, h.Status),
 		endpoint.Handle(statusapi.ListNodes, h.nodes),
-		endpoint.Handle(statusapi.Stats, h.stats),
+		endpoint.Handle(statusapi.GetStats, h.stats),
 		endpoint.Handle(statusapi.ListConnections, h.connections),
 		endpoint.Handle(statusapi.ListProblems, h.Problems),
-		endpoint.Handle(statusapi.Events, h.events),
+		endpoint.Handle(statusapi.GetEvents, h.events),
 		endpoint.Handle(statusapi.Metrics, h.metrics),
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -31,26 +32,26 @@ const (
 )
 
 // checkPackages says what the deployment of packages would do.
-func (h Handlers) checkPackages(c *endpoint.Call, in wire.Body[api.CheckRequest]) (api.List[api.CheckedPackage], error) {
+func (h Handlers) checkPackages(c *endpoint.Call, in wire.Body[serviceapi.CheckRequest]) (api.List[serviceapi.CheckedPackage], error) {
 	sources, err := deployplan.SourcesOf(in.Body.Packages)
 	if err == nil {
 		err = deployplan.MayRun(c, sources...)
 	}
 	if err != nil {
-		return api.List[api.CheckedPackage]{}, err
+		return api.List[serviceapi.CheckedPackage]{}, err
 	}
 	snap, err := c.Readable()
 	if err != nil {
-		return api.List[api.CheckedPackage]{}, err
+		return api.List[serviceapi.CheckedPackage]{}, err
 	}
 	done, err := c.Env.CheckSlot(c.Context())
 	if err != nil {
-		return api.List[api.CheckedPackage]{}, err
+		return api.List[serviceapi.CheckedPackage]{}, err
 	}
 	defer done()
 	checked, err := h.Deployer.Check(c.Context(), snap, sources)
 	if err != nil {
-		return api.List[api.CheckedPackage]{}, deployplan.Problem(c, err)
+		return api.List[serviceapi.CheckedPackage]{}, deployplan.Problem(c, err)
 	}
 	var changed []string
 	for _, p := range checked {
@@ -59,30 +60,30 @@ func (h Handlers) checkPackages(c *endpoint.Call, in wire.Body[api.CheckRequest]
 		}
 	}
 	waiting := h.Changes.Backlog.Sample(c.Context(), changed...)
-	items := make([]api.CheckedPackage, len(checked))
+	items := make([]serviceapi.CheckedPackage, len(checked))
 	for i, p := range checked {
 		p.Warnings = append(p.Warnings, h.Changes.Code.Warnings(snap, p.Services, waiting)...)
 		items[i] = checkedOf(p)
 	}
-	return api.List[api.CheckedPackage]{Items: items}, nil
+	return api.List[serviceapi.CheckedPackage]{Items: items}, nil
 }
 
 // testPackage runs a package's tests.
-func (h Handlers) testPackage(c *endpoint.Call, in wire.Body[api.TestRequest]) (api.TestReport, error) {
+func (h Handlers) testPackage(c *endpoint.Call, in wire.Body[serviceapi.TestRequest]) (serviceapi.TestReport, error) {
 	sources, err := deployplan.SourcesOf([]api.Package{in.Body.Package})
 	if err == nil {
 		err = deployplan.MayRun(c, sources...)
 	}
 	if err != nil {
-		return api.TestReport{}, err
+		return serviceapi.TestReport{}, err
 	}
 	if in.Body.TimeoutMS < 0 || in.Body.TimeoutMS > maxTestEach.Milliseconds() {
-		return api.TestReport{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "timeout_ms %d is out of range; use 1 to %d", in.Body.TimeoutMS, maxTestEach.Milliseconds())
+		return serviceapi.TestReport{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "timeout_ms %d is out of range; use 1 to %d", in.Body.TimeoutMS, maxTestEach.Milliseconds())
 	}
 	c.About("package", sources[0].Name)
 	done, err := c.Env.CheckSlot(c.Context())
 	if err != nil {
-		return api.TestReport{}, err
+		return serviceapi.TestReport{}, err
 	}
 	defer done()
 	ctx, cancel := context.WithTimeout(c.Context(), maxTestTime)
@@ -97,14 +98,14 @@ func (h Handlers) testPackage(c *endpoint.Call, in wire.Body[api.TestRequest]) (
 	case errors.Is(err, context.DeadlineExceeded) && c.Context().Err() == nil:
 		report.Cut = fmt.Sprintf("the tests exceeded the total time limit of %v; the remaining tests did not run", maxTestTime)
 	case err != nil:
-		return api.TestReport{}, deployplan.Problem(c, err)
+		return serviceapi.TestReport{}, deployplan.Problem(c, err)
 	}
 	truncate(&report)
 	return report, nil
 }
 
 // truncate cuts a report that nobody would read to its end.
-func truncate(r *api.TestReport) {
+func truncate(r *serviceapi.TestReport) {
 	if n := len(r.Tests); n > maxTests {
 		r.Tests = r.Tests[:maxTests]
 		r.Cut = cmp.Or(r.Cut, fmt.Sprintf("found %d tests; showing the first %d", n, maxTests))
@@ -131,24 +132,24 @@ func truncate(r *api.TestReport) {
 }
 
 // listCalls says what a service calls and what calls it.
-func (h Handlers) listCalls(c *endpoint.Call, in wire.Name) (api.Calls, error) {
+func (h Handlers) listCalls(c *endpoint.Call, in wire.Name) (serviceapi.Calls, error) {
 	name := odb.CleanName(in.Name)
 	snap, err := c.Readable()
 	if err != nil {
-		return api.Calls{}, err
+		return serviceapi.Calls{}, err
 	}
 	_, defined := snap.Get("service", name)
 	info, runs := h.Services.Get(name)
 	if !defined && !runs {
-		return api.Calls{}, endpoint.NotFound("service", name)
+		return serviceapi.Calls{}, endpoint.NotFound("service", name)
 	}
-	out := api.Calls{Callers: []api.Caller{}, Used: changeset.References(snap, "service", name)}
+	out := serviceapi.Calls{Callers: []serviceapi.Caller{}, Used: changeset.References(snap, "service", name)}
 	uses, known := h.Services.Uses(name)
 	out.Known, out.Calls = known, callsOf(outgoing.Resolve(snap, info.Spec, uses))
 	callers := h.Services.Callers(name)
 	for _, caller := range slices.Sorted(maps.Keys(callers)) {
 		for _, u := range callers[caller] {
-			out.Callers = append(out.Callers, api.Caller{Service: caller, File: u.File, Line: u.Line, Column: u.Column})
+			out.Callers = append(out.Callers, serviceapi.Caller{Service: caller, File: u.File, Line: u.Line, Column: u.Column})
 		}
 	}
 	return out, nil

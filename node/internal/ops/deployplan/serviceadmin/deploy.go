@@ -16,18 +16,19 @@ import (
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
 // deploy deploys packages and answers when this node runs them.
-func (h Handlers) deploy(c *endpoint.Call, in wire.Body[api.DeployRequest]) (api.Deployed, error) {
+func (h Handlers) deploy(c *endpoint.Call, in wire.Body[serviceapi.DeployRequest]) (serviceapi.Deployed, error) {
 	reason, err := c.Reason(in.Body.Reason)
 	if err != nil {
-		return api.Deployed{}, err
+		return serviceapi.Deployed{}, err
 	}
 	sources, err := deployplan.SourcesOf(in.Body.Packages)
 	if err != nil {
-		return api.Deployed{}, err
+		return serviceapi.Deployed{}, err
 	}
 	var names []string
 	for _, s := range sources {
@@ -35,19 +36,19 @@ func (h Handlers) deploy(c *endpoint.Call, in wire.Body[api.DeployRequest]) (api
 	}
 	c.About("package", names...)
 	if err := deployplan.MayRun(c, sources...); err != nil {
-		return api.Deployed{}, err
+		return serviceapi.Deployed{}, err
 	}
 	waiting := h.Changes.Backlog.Sample(c.Context(), names...)
 	result, err := h.Deployer.Deploy(c.Context(), deploy.Request{Sources: sources, Actor: c.Actor(), Reason: reason, Force: in.Body.Force, Base: in.Body.Base})
 	if err != nil {
-		return api.Deployed{}, deployplan.Problem(c, err)
+		return serviceapi.Deployed{}, deployplan.Problem(c, err)
 	}
 	return h.deployed(c, result, reason, waiting), nil
 }
 
 // deployed makes the answer and says whether this node runs the new code.
-func (h Handlers) deployed(c *endpoint.Call, result deploy.Result, reason string, waiting backlog.Samples) api.Deployed {
-	out := api.Deployed{Revision: result.Revision, Services: []string{}, Nodes: []api.DeployedNode{}}
+func (h Handlers) deployed(c *endpoint.Call, result deploy.Result, reason string, waiting backlog.Samples) serviceapi.Deployed {
+	out := serviceapi.Deployed{Revision: result.Revision, Services: []string{}, Nodes: []serviceapi.DeployedNode{}}
 	var names []string
 	changed := false
 	for _, p := range result.Packages {
@@ -56,7 +57,7 @@ func (h Handlers) deployed(c *endpoint.Call, result deploy.Result, reason string
 		changed = changed || p.Changed
 	}
 	out.Package = strings.Join(names, ",")
-	node := api.DeployedNode{Name: c.Env.Node, OK: true}
+	node := serviceapi.DeployedNode{Name: c.Env.Node, OK: true}
 	if err := h.inForce(c.Context(), result); err != nil {
 		node.OK, node.Error = false, err.Error()
 	}
@@ -64,7 +65,7 @@ func (h Handlers) deployed(c *endpoint.Call, result deploy.Result, reason string
 	out.Packages, out.Nodes = deployedOf(result.Packages), append(out.Nodes, node)
 	if changed {
 		c.Audit(serviceapi.TextPackagesDeployed, "revision", result.Revision, "packages", len(names), "first", names[0], "reason", reason)
-		h.Changes.Events.Publish(api.Event{Type: events.Deploy, Revision: result.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(names)})
+		h.Changes.Events.Publish(statusapi.Event{Type: events.Deploy, Revision: result.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(names)})
 	}
 	return out
 }
@@ -91,31 +92,31 @@ func (h Handlers) inForce(ctx context.Context, result deploy.Result) error {
 }
 
 // rollbackService puts an earlier version of the service's package into force.
-func (h Handlers) rollbackService(c *endpoint.Call, in wire.NameAndBody[api.RollbackService]) (api.Deployed, error) {
+func (h Handlers) rollbackService(c *endpoint.Call, in wire.NameAndBody[serviceapi.RollbackService]) (serviceapi.Deployed, error) {
 	reason, err := c.Reason(in.Body.Reason)
 	if err != nil {
-		return api.Deployed{}, err
+		return serviceapi.Deployed{}, err
 	}
 	name, spec, err := serviceSpec(c, in.Name)
 	if err != nil {
-		return api.Deployed{}, err
+		return serviceapi.Deployed{}, err
 	}
 	hash := in.Body.Hash
 	if hash == "" && spec.Package != "" {
 		if hash, err = h.versionBefore(c, name, spec.Hash); err != nil {
-			return api.Deployed{}, err
+			return serviceapi.Deployed{}, err
 		}
 	}
 	if err := h.checkVersion(c, name, spec, hash); err != nil {
-		return api.Deployed{}, err
+		return serviceapi.Deployed{}, err
 	}
 	if err := h.mayActivate(c, hash); err != nil {
-		return api.Deployed{}, err
+		return serviceapi.Deployed{}, err
 	}
 	waiting := h.Changes.Backlog.Sample(c.Context(), spec.Package)
 	result, err := h.Deployer.Activate(c.Context(), hash, c.Actor(), reason)
 	if err != nil {
-		return api.Deployed{}, deployplan.Problem(c, err)
+		return serviceapi.Deployed{}, deployplan.Problem(c, err)
 	}
 	return h.deployed(c, result, reason, waiting), nil
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/deployplan"
@@ -13,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
@@ -22,7 +22,7 @@ type Handlers struct {
 	Deployer Deployer
 	Services Services
 	// Stats returns the live metrics of this node, or of all nodes.
-	Stats func(ctx context.Context, all bool) api.Stats
+	Stats func(ctx context.Context, all bool) statusapi.Stats
 }
 
 // Deployer is the part of [deploy.Deployer] that the operations use.
@@ -47,7 +47,7 @@ func (h Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(serviceapi.ShowService, h.showService),
 		endpoint.Handle(serviceapi.ListVersions, h.listVersions),
 		endpoint.Handle(serviceapi.ShowSource, h.showSource),
-		endpoint.Handle(serviceapi.RollbackService, h.rollbackService),
+		endpoint.Handle(serviceapi.RollbackServiceOp, h.rollbackService),
 		endpoint.Handle(serviceapi.ListCalls, h.listCalls),
 		endpoint.Handle(serviceapi.CheckPackages, h.checkPackages),
 		endpoint.Handle(serviceapi.TestPackage, h.testPackage),

@@ -11,17 +11,18 @@ import (
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/timeseriesapi"
 	"signalbox.internal/odb"
 )
 
 // listServices lists what runs and what is defined but does not run.
-func (h Handlers) listServices(c *endpoint.Call, _ wire.None) (api.List[api.Service], error) {
+func (h Handlers) listServices(c *endpoint.Call, _ wire.None) (api.List[serviceapi.Service], error) {
 	snap, err := c.Readable()
 	if err != nil {
-		return api.List[api.Service]{}, err
+		return api.List[serviceapi.Service]{}, err
 	}
 	figures := h.serviceFigures(c.Context())
-	items := []api.Service{}
+	items := []serviceapi.Service{}
 	running := map[string]bool{}
 	for _, info := range h.Services.List() {
 		running[info.Name] = true
@@ -36,8 +37,8 @@ func (h Handlers) listServices(c *endpoint.Call, _ wire.None) (api.List[api.Serv
 	for i := range items {
 		items[i].Problem = problems[items[i].Name]
 	}
-	slices.SortFunc(items, func(x, y api.Service) int { return compareText(x.Name, y.Name) })
-	return api.List[api.Service]{Items: items}, nil
+	slices.SortFunc(items, func(x, y serviceapi.Service) int { return compareText(x.Name, y.Name) })
+	return api.List[serviceapi.Service]{Items: items}, nil
 }
 
 func compareText(a, b string) int {
@@ -51,7 +52,7 @@ func compareText(a, b string) int {
 }
 
 // showService describes one service.
-func (h Handlers) showService(c *endpoint.Call, in wire.Name) (api.Service, error) {
+func (h Handlers) showService(c *endpoint.Call, in wire.Name) (serviceapi.Service, error) {
 	name := odb.CleanName(in.Name)
 	problems := h.serviceProblems()
 	if info, ok := h.Services.Get(name); ok {
@@ -61,21 +62,21 @@ func (h Handlers) showService(c *endpoint.Call, in wire.Name) (api.Service, erro
 	}
 	snap, err := c.Readable()
 	if err != nil {
-		return api.Service{}, err
+		return serviceapi.Service{}, err
 	}
 	spec, ok := odb.Find[*odb.ServiceSpec](snap, "service", name)
 	if !ok {
-		return api.Service{}, endpoint.NotFound("service", name)
+		return serviceapi.Service{}, endpoint.NotFound("service", name)
 	}
 	return idleService(name, spec, problems), nil
 }
 
-func serviceOf(info service.Info, figures map[string]api.Figures) api.Service {
+func serviceOf(info service.Info, figures map[string]timeseriesapi.Figures) serviceapi.Service {
 	timeout := info.Settings.Timeout
 	if timeout == 0 {
 		timeout = info.Timeout
 	}
-	s := api.Service{
+	s := serviceapi.Service{
 		Name: info.Name, Doc: info.Doc, Package: info.Package, Hash: info.Hash, Engine: info.Engine,
 		Enabled: !info.Settings.Disabled, Running: true, TimeoutMS: timeout.Milliseconds(),
 		MaxInFlight: info.Settings.MaxInFlight, ValidateOutput: info.Settings.ValidateOutput,
@@ -88,8 +89,8 @@ func serviceOf(info service.Info, figures map[string]api.Figures) api.Service {
 }
 
 // idleService describes a service that is defined but that the node does not run.
-func idleService(name string, spec *odb.ServiceSpec, problems map[string]string) api.Service {
-	s := api.Service{
+func idleService(name string, spec *odb.ServiceSpec, problems map[string]string) serviceapi.Service {
+	s := serviceapi.Service{
 		Name: name, Package: spec.Package, Hash: spec.Hash, Engine: spec.Engine, Enabled: spec.Enabled,
 		TimeoutMS: spec.Timeout.Std().Milliseconds(), MaxInFlight: spec.MaxInFlight, ValidateOutput: spec.ValidateOutput,
 		Problem: problems[name],
@@ -97,8 +98,8 @@ func idleService(name string, spec *odb.ServiceSpec, problems map[string]string)
 	return s
 }
 
-func (h Handlers) serviceFigures(ctx context.Context) map[string]api.Figures {
-	out := map[string]api.Figures{}
+func (h Handlers) serviceFigures(ctx context.Context) map[string]timeseriesapi.Figures {
+	out := map[string]timeseriesapi.Figures{}
 	for _, f := range h.Stats(ctx, false).Services {
 		out[f.Service] = f
 	}
@@ -130,36 +131,36 @@ func serviceSpec(c *endpoint.Call, inPath string) (string, *odb.ServiceSpec, err
 }
 
 // listVersions lists the versions of the service's package that have the service.
-func (h Handlers) listVersions(c *endpoint.Call, in wire.Name) (api.List[api.Version], error) {
+func (h Handlers) listVersions(c *endpoint.Call, in wire.Name) (api.List[serviceapi.Version], error) {
 	name, spec, err := serviceSpec(c, in.Name)
 	if err != nil {
-		return api.List[api.Version]{}, err
+		return api.List[serviceapi.Version]{}, err
 	}
-	items := []api.Version{}
+	items := []serviceapi.Version{}
 	if spec.Package == "" { // compiled into the node: there is one version, the binary's
-		items = append(items, api.Version{Engine: spec.Engine, Services: []string{name}, Current: true})
-		return api.List[api.Version]{Items: items}, nil
+		items = append(items, serviceapi.Version{Engine: spec.Engine, Services: []string{name}, Current: true})
+		return api.List[serviceapi.Version]{Items: items}, nil
 	}
 	pkgs, err := c.Env.Store.ListPackages(c.Context(), spec.Package)
 	if err != nil {
-		return api.List[api.Version]{}, err
+		return api.List[serviceapi.Version]{}, err
 	}
 	for _, p := range pkgs {
 		if slices.Contains(p.Services, name) {
-			items = append(items, api.Version{
+			items = append(items, serviceapi.Version{
 				Hash: p.Hash, Package: p.Name, Engine: p.Engine, Size: p.Size, Services: p.Services,
 				Uploaded: p.Uploaded, By: p.By, Current: p.Hash == spec.Hash,
 			})
 		}
 	}
-	return api.List[api.Version]{Items: items}, nil
+	return api.List[serviceapi.Version]{Items: items}, nil
 }
 
 // showSource returns the files of a version of the service's package, without the confidential ones.
-func (h Handlers) showSource(c *endpoint.Call, in serviceapi.ShowSourceInput) (api.Source, error) {
+func (h Handlers) showSource(c *endpoint.Call, in serviceapi.ShowSourceInput) (serviceapi.Source, error) {
 	name, spec, err := serviceSpec(c, in.Name)
 	if err != nil {
-		return api.Source{}, err
+		return serviceapi.Source{}, err
 	}
 	hash := in.Hash
 	if hash == "" {
@@ -167,14 +168,14 @@ func (h Handlers) showSource(c *endpoint.Call, in serviceapi.ShowSourceInput) (a
 	}
 	if hash != spec.Hash || hash == "" { // the one in force can be read while the ODB is away
 		if err := h.checkVersion(c, name, spec, hash); err != nil {
-			return api.Source{}, err
+			return serviceapi.Source{}, err
 		}
 	}
 	src, err := h.Deployer.Source(c.Context(), hash)
 	if err != nil {
-		return api.Source{}, err
+		return serviceapi.Source{}, err
 	}
-	out := api.Source{Package: src.Name, Hash: hash, Files: make(map[string]api.File, len(src.Files))}
+	out := serviceapi.Source{Package: src.Name, Hash: hash, Files: make(map[string]api.File, len(src.Files))}
 	for path, content := range src.Files {
 		if deploy.IsConfidential(path) {
 			out.Withheld = append(out.Withheld, path)

@@ -4,7 +4,6 @@ package joinadmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/wire/joinapi"
@@ -13,13 +12,13 @@ import (
 // Admission admits nodes and witnesses; *joining.Admission implements it.
 type Admission interface {
 	// Commit stores a host's commitment and returns the cluster's part of the code.
-	Commit(ctx context.Context, in api.JoinCommit) (api.JoinSalt, error)
+	Commit(ctx context.Context, in joinapi.JoinCommit) (joinapi.JoinSalt, error)
 	// Join admits a host, or reports the state of its request. Denied counts as a guess.
-	Join(ctx context.Context, in api.JoinAsk, addr string) (api.JoinAnswer, error)
+	Join(ctx context.Context, in joinapi.JoinAsk, addr string) (joinapi.JoinAnswer, error)
 	// Token generates a join token for nodes or for a witness. It does not store it.
 	Token(witness bool) (id, hash, text string, err error)
 	// Witness admits a witness. Denied means that the secret is incorrect or the witness was removed.
-	Witness(ctx context.Context, in api.WitnessAsk) (api.WitnessAnswer, error)
+	Witness(ctx context.Context, in joinapi.WitnessAsk) (joinapi.WitnessAnswer, error)
 	// RemoveWitness removes a witness by name or ID.
 	RemoveWitness(ctx context.Context, name string) error
 }
@@ -38,9 +37,9 @@ func (h Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(joinapi.JoinAsWitness, h.joinAsWitness),
 		endpoint.Handle(joinapi.RemoveWitness, h.removeWitness),
 		endpoint.Handle(joinapi.ListJoinTokens, h.listJoinTokens),
-		endpoint.Handle(joinapi.CreateJoinToken, h.createJoinToken),
+		endpoint.Handle(joinapi.CreateJoinTokenOp, h.createJoinToken),
 		endpoint.Handle(joinapi.DeleteJoinToken, h.deleteJoinToken),
 		endpoint.Handle(joinapi.ListJoinRequests, h.listJoinRequests),
-		endpoint.Handle(joinapi.DecideJoin, h.decideJoin),
+		endpoint.Handle(joinapi.DecideJoinOp, h.decideJoin),
 	}
 }

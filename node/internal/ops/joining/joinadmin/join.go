@@ -19,28 +19,28 @@ const (
 	longestJoinTokenLife = 30 * 24 * time.Hour
 )
 
-func (h Handlers) commitToJoin(c *endpoint.Call, in wire.Body[api.JoinCommit]) (api.JoinSalt, error) {
+func (h Handlers) commitToJoin(c *endpoint.Call, in wire.Body[joinapi.JoinCommit]) (joinapi.JoinSalt, error) {
 	if err := h.Access.CheckThrottle(c); err != nil {
-		return api.JoinSalt{}, err
+		return joinapi.JoinSalt{}, err
 	}
 	return h.Admission.Commit(c.Context(), in.Body)
 }
 
 // join lets a box in. Whoever guesses secrets has to wait.
-func (h Handlers) join(c *endpoint.Call, req wire.Body[api.JoinAsk]) (api.JoinAnswer, error) {
+func (h Handlers) join(c *endpoint.Call, req wire.Body[joinapi.JoinAsk]) (joinapi.JoinAnswer, error) {
 	in := req.Body
 	if err := h.Access.CheckThrottle(c); err != nil {
-		return api.JoinAnswer{}, err
+		return joinapi.JoinAnswer{}, err
 	}
 	if err := h.Access.CheckJoinToken(c.Context(), in.Token); err != nil {
-		return api.JoinAnswer{}, err
+		return joinapi.JoinAnswer{}, err
 	}
 	out, err := h.Admission.Join(c.Context(), in, c.Addr())
 	if err != nil {
 		if odb.KindOf(err) == odb.Denied {
 			h.Access.CountGuess(c, "join")
 		}
-		return api.JoinAnswer{}, err
+		return joinapi.JoinAnswer{}, err
 	}
 	c.Caller.Account = "node " + odb.CleanName(in.Name)
 	if out.Bundle != nil {
@@ -52,20 +52,20 @@ func (h Handlers) join(c *endpoint.Call, req wire.Body[api.JoinAsk]) (api.JoinAn
 }
 
 // joinAsWitness lets a witness in. Whoever guesses secrets has to wait.
-func (h Handlers) joinAsWitness(c *endpoint.Call, req wire.Body[api.WitnessAsk]) (api.WitnessAnswer, error) {
+func (h Handlers) joinAsWitness(c *endpoint.Call, req wire.Body[joinapi.WitnessAsk]) (joinapi.WitnessAnswer, error) {
 	in := req.Body
 	if err := h.Access.CheckThrottle(c); err != nil {
-		return api.WitnessAnswer{}, err
+		return joinapi.WitnessAnswer{}, err
 	}
 	if err := h.Access.CheckJoinToken(c.Context(), in.Token); err != nil {
-		return api.WitnessAnswer{}, err
+		return joinapi.WitnessAnswer{}, err
 	}
 	out, err := h.Admission.Witness(c.Context(), in)
 	if err != nil {
 		if odb.KindOf(err) == odb.Denied {
 			h.Access.CountGuess(c, "join")
 		}
-		return api.WitnessAnswer{}, err
+		return joinapi.WitnessAnswer{}, err
 	}
 	if in.Token != "" {
 		c.Caller.Account = "witness " + odb.CleanName(in.Name)
@@ -91,7 +91,7 @@ func (h Handlers) listJoinTokens(c *endpoint.Call, _ wire.None) (api.List[odb.Jo
 	return api.List[odb.JoinToken]{Items: append([]odb.JoinToken{}, all...)}, nil
 }
 
-func (h Handlers) createJoinToken(c *endpoint.Call, req wire.Body[api.CreateJoinToken]) (api.NewJoinToken, error) {
+func (h Handlers) createJoinToken(c *endpoint.Call, req wire.Body[joinapi.CreateJoinToken]) (joinapi.NewJoinToken, error) {
 	in := req.Body
 	life := time.Duration(in.TTLSeconds) * time.Second
 	if life == 0 {
@@ -108,21 +108,21 @@ func (h Handlers) createJoinToken(c *endpoint.Call, req wire.Body[api.CreateJoin
 		faults.Add("/approve", "does not apply to a witness, which needs only its token")
 	}
 	if err := faults.Err("create join token", ""); err != nil {
-		return api.NewJoinToken{}, err
+		return joinapi.NewJoinToken{}, err
 	}
 	id, hash, text, err := h.Admission.Token(in.Witness)
 	if err != nil {
-		return api.NewJoinToken{}, err
+		return joinapi.NewJoinToken{}, err
 	}
 	p := odb.JoinToken{
 		ID: id, Hash: hash, Uses: in.Uses, Left: in.Uses, Approve: in.Approve, By: c.Caller.Account, Note: in.Note,
 		Created: c.Env.Now().UTC(), Expires: c.Env.Now().Add(life).UTC(),
 	}
 	if err := h.Access.Issue(c, id, func(ctx context.Context) error { return c.Env.Store.CreateJoinToken(ctx, p) }); err != nil {
-		return api.NewJoinToken{}, err
+		return joinapi.NewJoinToken{}, err
 	}
 	c.Audit("join token created", "token", id, "uses", in.Uses, "approve", in.Approve)
-	return api.NewJoinToken{JoinToken: p, Token: text}, nil
+	return joinapi.NewJoinToken{JoinToken: p, Token: text}, nil
 }
 
 func (h Handlers) deleteJoinToken(c *endpoint.Call, in wire.ID) (wire.None, error) {
@@ -133,14 +133,14 @@ func (h Handlers) deleteJoinToken(c *endpoint.Call, in wire.ID) (wire.None, erro
 	return wire.None{}, nil
 }
 
-func (h Handlers) listJoinRequests(c *endpoint.Call, _ wire.None) (api.List[api.WaitingBox], error) {
+func (h Handlers) listJoinRequests(c *endpoint.Call, _ wire.None) (api.List[joinapi.WaitingBox], error) {
 	all, err := c.Env.Store.ListJoinRequests(c.Context())
 	if err != nil {
-		return api.List[api.WaitingBox]{}, err
+		return api.List[joinapi.WaitingBox]{}, err
 	}
-	out := api.List[api.WaitingBox]{Items: []api.WaitingBox{}}
+	out := api.List[joinapi.WaitingBox]{Items: []joinapi.WaitingBox{}}
 	for _, r := range all {
-		out.Items = append(out.Items, api.WaitingBox{JoinRequest: r})
+		out.Items = append(out.Items, joinapi.WaitingBox{JoinRequest: r})
 	}
 	return out, nil
 }

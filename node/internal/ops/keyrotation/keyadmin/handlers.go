@@ -5,7 +5,6 @@ package keyadmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/keyrotation"
 	"signalbox.internal/node/wire/keyapi"
@@ -21,18 +20,18 @@ type Handlers struct {
 type Replacement interface {
 	// Begin starts or resumes a replacement. keep is the ID of the only access token that remains valid.
 	// It returns a Conflict if a node that is not evicted cannot take part.
-	Begin(ctx context.Context, in api.ReplaceKeys, by, keep string) (api.KeyReplacement, error)
+	Begin(ctx context.Context, in keyapi.ReplaceKeys, by, keep string) (keyapi.KeyReplacement, error)
 	// State returns the progress of the latest replacement.
-	State(ctx context.Context) (api.KeyReplacement, error)
+	State(ctx context.Context) (keyapi.KeyReplacement, error)
 }
 
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
 		endpoint.Handle(keyapi.ListSecrets, h.listSecrets),
-		endpoint.Handle(keyapi.RotateKeys, h.rotateKeys),
-		endpoint.Handle(keyapi.ForgetKeys, h.forgetKeys),
+		endpoint.Handle(keyapi.RotateKeysOp, h.rotateKeys),
+		endpoint.Handle(keyapi.ForgetKeysOp, h.forgetKeys),
 		endpoint.Handle(keyapi.GetKeyReplacement, h.getKeyReplacement),
-		endpoint.Handle(keyapi.ReplaceKeys, h.replaceKeys),
+		endpoint.Handle(keyapi.ReplaceKeysOp, h.replaceKeys),
 	}
 }

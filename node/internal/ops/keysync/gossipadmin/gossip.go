@@ -13,9 +13,9 @@ import (
 // Handlers has what the operations need.
 type Handlers struct {
 	// Keys lists the IDs of each node's keys.
-	Keys func(ctx context.Context) []api.KeyedNode
+	Keys func(ctx context.Context) []keyapi.KeyedNode
 	// Rotate replaces the key on all nodes.
-	Rotate func(ctx context.Context) (api.KeyRotation, error)
+	Rotate func(ctx context.Context) (keyapi.KeyRotation, error)
 }
 
 // Routes returns the operations with their handlers.
@@ -26,14 +26,14 @@ func (h Handlers) Routes() []endpoint.Route {
 	}
 }
 
-func (h Handlers) list(c *endpoint.Call, _ wire.None) (api.List[api.KeyedNode], error) {
-	return api.List[api.KeyedNode]{Items: append([]api.KeyedNode{}, h.Keys(c.Context())...)}, nil
+func (h Handlers) list(c *endpoint.Call, _ wire.None) (api.List[keyapi.KeyedNode], error) {
+	return api.List[keyapi.KeyedNode]{Items: append([]keyapi.KeyedNode{}, h.Keys(c.Context())...)}, nil
 }
 
-func (h Handlers) rotate(c *endpoint.Call, _ wire.None) (api.KeyRotation, error) {
+func (h Handlers) rotate(c *endpoint.Call, _ wire.None) (keyapi.KeyRotation, error) {
 	out, err := h.Rotate(c.Context())
 	if err != nil {
-		return api.KeyRotation{}, err
+		return keyapi.KeyRotation{}, err
 	}
 	c.Audit("gossip keys rotated", "key", out.Key, "complete", out.Complete)
 	return out, nil

@@ -14,13 +14,14 @@ import (
 	"signalbox.internal/node/internal/ops/mailbox"
 	"signalbox.internal/node/internal/platform/oauth"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/node/wire/mailboxapi"
 	"signalbox.internal/odb"
 )
 
 // Tester opens and pings a connection that need not be saved.
 type Tester interface {
-	Test(ctx context.Context, name string, spec *odb.OutgoingSpec) api.ConnectionTest
+	Test(ctx context.Context, name string, spec *odb.OutgoingSpec) connectionapi.ConnectionTest
 }
 
 // Handlers has what the operation needs.

@@ -19,9 +19,9 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -36,7 +36,7 @@ type Contents struct {
 	DefinitionFiles []string
 	Packages        []deploy.Found
 	Misplaced       []string // files of definitions in the project's root, which are not part of it
-	Source          api.ProjectSource
+	Source          projectapi.ProjectSource
 	SourceErr       error // why Source cannot be used; only a merge requires it
 	Warnings        []string
 }

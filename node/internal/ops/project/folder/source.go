@@ -11,17 +11,17 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
-// SourceFile holds a project's [api.ProjectSource] as JSON.
+// SourceFile holds a project's [projectapi.ProjectSource] as JSON.
 const SourceFile = ".signalbox-source"
 
 // readSource returns the zero value if the project has no source file.
-func readSource(root fs.FS) (source api.ProjectSource, err error) {
+func readSource(root fs.FS) (source projectapi.ProjectSource, err error) {
 	content, err := readFile(root, SourceFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return source, nil
@@ -34,13 +34,13 @@ func readSource(root fs.FS) (source api.ProjectSource, err error) {
 		err = errors.New("id is required")
 	}
 	if err != nil {
-		return api.ProjectSource{}, fmt.Errorf("%s is invalid: %w; restore it from version control, or delete it and export again", SourceFile, err)
+		return projectapi.ProjectSource{}, fmt.Errorf("%s is invalid: %w; restore it from version control, or delete it and export again", SourceFile, err)
 	}
 	return source, nil
 }
 
 // markEdited marks the definitions and packages in files that differ from the last export.
-func markEdited(root fs.FS, source *api.ProjectSource, definitions, packages []string) error {
+func markEdited(root fs.FS, source *projectapi.ProjectSource, definitions, packages []string) error {
 	if source.Definitions == nil { // no cluster exported it
 		return nil
 	}
@@ -80,7 +80,7 @@ func markEdited(root fs.FS, source *api.ProjectSource, definitions, packages []s
 
 // placeSource decides on the source file, and on the definitions that a partial export removes
 // because they have another name now.
-func (w *writer) placeSource(exported *api.ProjectSource) error {
+func (w *writer) placeSource(exported *projectapi.ProjectSource) error {
 	if exported == nil {
 		return nil
 	}
@@ -112,7 +112,7 @@ func (w *writer) placeSource(exported *api.ProjectSource) error {
 }
 
 // extend adds a partial export to the folder's source.
-func (w *writer) extend(old, part api.ProjectSource) api.ProjectSource {
+func (w *writer) extend(old, part projectapi.ProjectSource) projectapi.ProjectSource {
 	ids, all := map[string]bool{}, maps.Clone(part.Definitions)
 	for key, d := range part.Definitions {
 		before, existed := old.Definitions[key]

@@ -5,9 +5,9 @@ import (
 	"path/filepath"
 	"testing"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/project/folder"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 func TestEditsAreMarked(t *testing.T) {
@@ -15,8 +15,8 @@ func TestEditsAreMarked(t *testing.T) {
 	for key, file := range map[string]string{"cache/c": "definitions/cache/c.yaml", "package/p": "packages/p/data.txt"} {
 		dir := t.TempDir()
 		_, err := folder.Write(dir, folder.Export{
-			Source:      &api.ProjectSource{ID: "test", Definitions: map[string]api.SourceDefinition{"cache/c": {ID: "1"}, "package/p": {}}},
-			Definitions: []api.ProjectDefinition{{Kind: "cache", Name: "c", Text: "kind: cache\nname: c\n"}},
+			Source:      &projectapi.ProjectSource{ID: "test", Definitions: map[string]projectapi.SourceDefinition{"cache/c": {ID: "1"}, "package/p": {}}},
+			Definitions: []projectapi.ProjectDefinition{{Kind: "cache", Name: "c", Text: "kind: cache\nname: c\n"}},
 			Packages:    []deploy.Source{{Name: "p", Files: map[string][]byte{"main.ts": []byte("export {}")}}},
 		})
 		if err != nil {
@@ -36,8 +36,8 @@ func TestOnlyItsClusterRepairsTheSourceFile(t *testing.T) {
 		dir := t.TempDir()
 		os.WriteFile(filepath.Join(dir, folder.SourceFile), []byte(`{"id": "test", <<<<<<< HEAD`), 0o644)
 		result, err := folder.Write(dir, folder.Export{
-			Source:      &api.ProjectSource{ID: cluster},
-			Definitions: []api.ProjectDefinition{{Kind: "cache", Name: "c", Text: "kind: cache\nname: c\n"}},
+			Source:      &projectapi.ProjectSource{ID: cluster},
+			Definitions: []projectapi.ProjectDefinition{{Kind: "cache", Name: "c", Text: "kind: cache\nname: c\n"}},
 		})
 		if got, _ := folder.Read(dir); err != nil || len(result.Warnings) != 1 || got.Source.ID != want {
 			t.Errorf("%s: got the source %q, %q and %v, want %q and a warning", cluster, got.Source.ID, result.Warnings, err, want)

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/hostfs"
 )
@@ -21,10 +21,10 @@ const opWrite = "export project to"
 
 // Export is what [Write] puts into a folder.
 type Export struct {
-	Definitions []api.ProjectDefinition
+	Definitions []projectapi.ProjectDefinition
 	Packages    []deploy.Source
-	Source      *api.ProjectSource // nil if the cluster reports none
-	Overwrite   bool               // replace files that the user wrote or changed
+	Source      *projectapi.ProjectSource // nil if the cluster reports none
+	Overwrite   bool                      // replace files that the user wrote or changed
 }
 
 // Result lists what [Write] did, with slash-separated paths within the folder.

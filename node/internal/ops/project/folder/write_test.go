@@ -12,8 +12,8 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/wire/projectapi"
 )
 
 type files = map[string]string
@@ -46,8 +46,8 @@ func contents(t *testing.T, dir string) files {
 	return all
 }
 
-func cache(name, note string) api.ProjectDefinition {
-	return api.ProjectDefinition{Kind: "cache", Name: name, Text: "kind: cache\nname: \"" + name + "\"\nspec:\n  note: " + note + "\n"}
+func cache(name, note string) projectapi.ProjectDefinition {
+	return projectapi.ProjectDefinition{Kind: "cache", Name: name, Text: "kind: cache\nname: \"" + name + "\"\nspec:\n  note: " + note + "\n"}
 }
 
 func source(name string, all files) deploy.Source {
@@ -62,8 +62,8 @@ func TestExportAgain(t *testing.T) {
 	t.Parallel()
 	const aFile, bFile, main, lib = "definitions/cache/a.yaml", "definitions/cache/b.yaml", "packages/p/main.ts", "packages/p/lib/old.ts"
 	a1, a2, b := cache("a", "one"), cache("a", "two"), cache("b", "one")
-	first := Export{Definitions: []api.ProjectDefinition{a1, b}, Packages: []deploy.Source{source("p", files{"main.ts": "1\n", "lib/old.ts": "old\n"})}}
-	second := Export{Definitions: []api.ProjectDefinition{a2}, Packages: []deploy.Source{source("p", files{"main.ts": "2\n"})}}
+	first := Export{Definitions: []projectapi.ProjectDefinition{a1, b}, Packages: []deploy.Source{source("p", files{"main.ts": "1\n", "lib/old.ts": "old\n"})}}
+	second := Export{Definitions: []projectapi.ProjectDefinition{a2}, Packages: []deploy.Source{source("p", files{"main.ts": "2\n"})}}
 	unrelated := files{"README.md": "r", ".git/HEAD": "h", "definitions/NOTES.md": "n", "packages/p/.env": "e", "packages/p/node_modules/x/i.js": "x", "packages/p/main.ts~": "b"}
 	windows := func(text string) string { return "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n") }
 	for name, c := range map[string]struct {
@@ -121,7 +121,7 @@ func TestExportAgain(t *testing.T) {
 func TestNamesArePortable(t *testing.T) {
 	t.Parallel()
 	names := []string{"Orders", "orders", "con", "a:b", "end.", "node_modules", "żółw 1", "x.bak"}
-	export := Export{Definitions: []api.ProjectDefinition{cache(strings.Repeat("界", 150), "n"), cache(strings.Repeat("界", 149), "n")}}
+	export := Export{Definitions: []projectapi.ProjectDefinition{cache(strings.Repeat("界", 150), "n"), cache(strings.Repeat("界", 149), "n")}}
 	for _, name := range names {
 		export.Definitions = append(export.Definitions, cache(name, "n"))
 		export.Packages = append(export.Packages, source(name, files{"main.ts": "export {}"}))
@@ -160,7 +160,7 @@ func TestExportStaysInItsFolder(t *testing.T) {
 	}{
 		"file name":       {export: Export{Packages: []deploy.Source{source("p", files{"../../../x.ts": "x"})}}, fails: true},
 		"package name":    {export: Export{Packages: []deploy.Source{source("../..", files{"x.ts": "x"})}}, fails: true},
-		"definition name": {export: Export{Definitions: []api.ProjectDefinition{cache("../../../x", "n")}}, fails: true},
+		"definition name": {export: Export{Definitions: []projectapi.ProjectDefinition{cache("../../../x", "n")}}, fails: true},
 		"hidden file":     {export: Export{Packages: []deploy.Source{source("p", files{".git/config": "x"})}}},
 		"linked folder":   {export: Export{Packages: []deploy.Source{source("p", files{"x.ts": "x"})}}, link: "packages", fails: true},
 	} {

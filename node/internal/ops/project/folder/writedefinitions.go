@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -18,8 +18,8 @@ import (
 const maxStem = 200
 
 // placeDefinitions assigns each definition to the file that already has it, or to a new one.
-func (w *writer) placeDefinitions(defs []api.ProjectDefinition) error {
-	unplaced := map[string]api.ProjectDefinition{}
+func (w *writer) placeDefinitions(defs []projectapi.ProjectDefinition) error {
+	unplaced := map[string]projectapi.ProjectDefinition{}
 	for _, d := range defs {
 		unplaced[d.Kind+"/"+d.Name] = d
 	}
@@ -54,7 +54,7 @@ func (w *writer) placeDefinitions(defs []api.ProjectDefinition) error {
 
 // updateFile decides on the content of an existing file, and removes its definitions from unplaced.
 // A file of the user's remains as it is, with its comments, unless one of its definitions changed.
-func (w *writer) updateFile(name string, unplaced map[string]api.ProjectDefinition) error {
+func (w *writer) updateFile(name string, unplaced map[string]projectapi.ProjectDefinition) error {
 	content, err := readFile(w.files, name)
 	if err != nil {
 		return err
@@ -107,7 +107,7 @@ func (w *writer) updateFile(name string, unplaced map[string]api.ProjectDefiniti
 }
 
 // sameSpec reports whether a document means the same as an exported definition.
-func sameSpec(doc odb.Document, d api.ProjectDefinition) bool {
+func sameSpec(doc odb.Document, d projectapi.ProjectDefinition) bool {
 	parsed, err := odb.ParseDocuments(d.Name, []byte(d.Text))
 	return err == nil && len(parsed) == 1 && bytes.Equal(canonical(doc), canonical(parsed[0]))
 }

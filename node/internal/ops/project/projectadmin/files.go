@@ -4,20 +4,20 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 )
 
 // plan compares files with the configuration and changes nothing.
-func (h Handlers) plan(c *endpoint.Call, in wire.Body[api.PlanRequest]) (api.Plan, error) {
+func (h Handlers) plan(c *endpoint.Call, in wire.Body[projectapi.PlanRequest]) (projectapi.Plan, error) {
 	snap, err := c.Env.Newest(c.Context())
 	if err != nil {
-		return api.Plan{}, err
+		return projectapi.Plan{}, err
 	}
 	if len(in.Body.Delete) > 0 {
 		return h.planDefinitionDeletion(c, snap, in.Body)
@@ -27,19 +27,19 @@ func (h Handlers) plan(c *endpoint.Call, in wire.Body[api.PlanRequest]) (api.Pla
 	}
 	planned, warnings, err := h.Changes.PlanFiles(c, snap, in.Body.Documents, in.Body.Prune)
 	if err != nil {
-		return api.Plan{}, err
+		return projectapi.Plan{}, err
 	}
 	return h.planOf(c, snap, planned, warnings)
 }
 
 // planDefinitionDeletion returns the changes and warnings of deleting definitions.
-func (h Handlers) planDefinitionDeletion(c *endpoint.Call, snap *odb.Snapshot, in api.PlanRequest) (api.Plan, error) {
+func (h Handlers) planDefinitionDeletion(c *endpoint.Call, snap *odb.Snapshot, in projectapi.PlanRequest) (projectapi.Plan, error) {
 	if len(in.Documents)+len(in.Packages) > 0 {
-		return api.Plan{}, odb.Faults{{Pointer: "/delete", Message: "cannot be combined with documents or packages"}}.Err("plan", "")
+		return projectapi.Plan{}, odb.Faults{{Pointer: "/delete", Message: "cannot be combined with documents or packages"}}.Err("plan", "")
 	}
 	wanted, err := wantedOf(snap, in.Delete)
 	if err != nil {
-		return api.Plan{}, err
+		return projectapi.Plan{}, err
 	}
 	var planned []odb.PlannedChange
 	for d := range snap.All() {
@@ -52,33 +52,33 @@ func (h Handlers) planDefinitionDeletion(c *endpoint.Call, snap *odb.Snapshot, i
 }
 
 // planOf completes a plan without packages.
-func (h Handlers) planOf(c *endpoint.Call, snap *odb.Snapshot, planned []odb.PlannedChange, warnings []api.FieldWarning) (api.Plan, error) {
+func (h Handlers) planOf(c *endpoint.Call, snap *odb.Snapshot, planned []odb.PlannedChange, warnings []revisionapi.FieldWarning) (projectapi.Plan, error) {
 	if err := h.Changes.CheckSupport(c, odb.Changes(planned)); err != nil {
-		return api.Plan{}, err
+		return projectapi.Plan{}, err
 	}
 	texts := append(specwarnings.Texts(warnings), h.Changes.Backlog.PlannedOrphans(c.Context(), snap, planned)...)
-	return api.Plan{Revision: snap.Revision(), Changes: changeset.ChangesOf(planned), Warnings: texts, FieldWarnings: warnings}, nil
+	return projectapi.Plan{Revision: snap.Revision(), Changes: changeset.ChangesOf(planned), Warnings: texts, FieldWarnings: warnings}, nil
 }
 
 // applyFiles makes the configuration what the files say: one revision or nothing.
-func (h Handlers) applyFiles(c *endpoint.Call, in wire.Body[api.ApplyRequest]) (api.Applied, error) {
+func (h Handlers) applyFiles(c *endpoint.Call, in wire.Body[projectapi.ApplyRequest]) (revisionapi.Applied, error) {
 	reason, err := c.Reason(in.Body.Reason)
 	if err != nil {
-		return api.Applied{}, err
+		return revisionapi.Applied{}, err
 	}
 	snap, err := c.Env.Newest(c.Context())
 	if err != nil {
-		return api.Applied{}, err
+		return revisionapi.Applied{}, err
 	}
 	if err := changeset.CheckPlanned(snap, in.Body.Revision); err != nil {
-		return api.Applied{}, err
+		return revisionapi.Applied{}, err
 	}
 	if in.Body.Packages != nil {
 		return h.applyProject(c, snap, in.Body, reason)
 	}
 	planned, warnings, err := h.Changes.PlanFiles(c, snap, in.Body.Documents, in.Body.Prune)
 	if err != nil {
-		return api.Applied{}, err
+		return revisionapi.Applied{}, err
 	}
 	if len(planned) == 0 {
 		out := h.Changes.Unchanged(snap)

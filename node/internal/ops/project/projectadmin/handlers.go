@@ -19,7 +19,7 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(projectapi.Plan, h.plan),
+		endpoint.Handle(projectapi.PlanOp, h.plan),
 		endpoint.Handle(projectapi.Apply, h.applyFiles),
 		endpoint.Handle(projectapi.Export, h.export),
 		endpoint.Handle(projectapi.ExportProject, h.exportProject),

@@ -16,21 +16,24 @@ import (
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/wire/projectapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
 
 // exportProject returns what can be applied to other clusters.
-func (h Handlers) exportProject(c *endpoint.Call, in projectapi.ExportProjectInput) (api.Project, error) {
+func (h Handlers) exportProject(c *endpoint.Call, in projectapi.ExportProjectInput) (projectapi.Project, error) {
 	snap, err := c.Env.Newest(c.Context())
 	if err == nil && in.Revision != nil {
 		snap, err = h.Changes.Restorable(c, *in.Revision, false)
 	}
 	if err != nil {
-		return api.Project{}, err
+		return projectapi.Project{}, err
 	}
 	stored, err := c.Env.Store.ListPackages(c.Context(), "")
 	if err != nil {
-		return api.Project{}, err
+		return projectapi.Project{}, err
 	}
 	omit := func(kind string) bool { return kind == "variable" || merge.IsProtected(kind) }
 	out, err := promote.Export(snap, stored, omit)
@@ -38,19 +41,19 @@ func (h Handlers) exportProject(c *endpoint.Call, in projectapi.ExportProjectInp
 		err = project.History(c.Env.Store.History).Annotate(c.Context(), out.Source, omit)
 	}
 	if err != nil {
-		return api.Project{}, err
+		return projectapi.Project{}, err
 	}
 	restore, err := autobackup.RestoreID(c.Context(), c.Env.Store)
 	if err != nil {
-		return api.Project{}, err
+		return projectapi.Project{}, err
 	}
 	if restore != "" {
-		out.Source.Definitions[merge.RestoreKey] = api.SourceDefinition{ID: restore}
+		out.Source.Definitions[merge.RestoreKey] = projectapi.SourceDefinition{ID: restore}
 	}
 	out.Source.ID, out.Source.Name = h.ClusterID, h.ClusterName
 	if len(in.Definition) > 0 {
 		if out, err = h.narrowProject(c, snap, out, in.Definition); err != nil {
-			return api.Project{}, err
+			return projectapi.Project{}, err
 		}
 	}
 	withheld, err := h.Changes.Code.WithheldUserConfig(c, snap, out)
@@ -59,38 +62,38 @@ func (h Handlers) exportProject(c *endpoint.Call, in projectapi.ExportProjectInp
 }
 
 // planProject compares documents and packages with the configuration and changes nothing.
-func (h Handlers) planProject(c *endpoint.Call, snap *odb.Snapshot, in api.PlanRequest) (api.Plan, error) {
+func (h Handlers) planProject(c *endpoint.Call, snap *odb.Snapshot, in projectapi.PlanRequest) (projectapi.Plan, error) {
 	code, err := h.Changes.Code.Read(c, snap, in.Packages, in.FromFolder)
 	if err != nil {
-		return api.Plan{}, err
+		return projectapi.Plan{}, err
 	}
 	checked, err := h.Changes.Code.Compile(c, code)
 	if err != nil {
-		return api.Plan{}, err
+		return projectapi.Plan{}, err
 	}
 	plan, err := h.Changes.PlanWithCode(c, snap, in, code)
 	if err != nil {
-		return api.Plan{}, err
+		return projectapi.Plan{}, err
 	}
 	planned, warnings := plan.Planned, slices.Concat(plan.Warnings, plan.Harms)
 	warnings = append(warnings, h.Changes.Backlog.PlannedOrphans(c.Context(), snap, planned)...)
 	if in.Source != nil {
 		warnings = append(warnings, h.Changes.WithOrigins(c, &changeset.Promotion{Snap: snap, Source: in.Source}, false, func(project.Journal) merge.Origins { return nil })...)
 	}
-	out := api.Plan{Revision: snap.Revision(), Changes: changeset.ChangesOf(planned), Warnings: warnings, FieldWarnings: plan.Fields}
+	out := projectapi.Plan{Revision: snap.Revision(), Changes: changeset.ChangesOf(planned), Warnings: warnings, FieldWarnings: plan.Fields}
 	after, waiting := promote.After(snap, planned), h.Changes.Backlog.Sample(c.Context(), code.ChangedNames()...)
 	if err := code.MissingUserConfig(snap, planned).Err("plan", ""); err != nil {
-		return api.Plan{}, err
+		return projectapi.Plan{}, err
 	}
 	var differ promote.Differ
 	for _, p := range code {
-		item := api.PlannedPackage{Package: p.Name, Hash: p.Hash, Current: p.Current, Changed: p.Changed, Services: p.Services, Files: []api.FileChange{}}
+		item := projectapi.PlannedPackage{Package: p.Name, Hash: p.Hash, Current: p.Current, Changed: p.Changed, Services: p.Services, Files: []projectapi.FileChange{}}
 		services := h.Changes.Code.RunningServices(p.Services)
 		if p.Changed {
 			services = checked[p.Name].Services
 			before, err := h.Changes.Code.ActiveFiles(c, p.Current)
 			if err != nil {
-				return api.Plan{}, err
+				return projectapi.Plan{}, err
 			}
 			item.Files = differ.Files(before, p.Source.Files)
 		}
@@ -104,21 +107,21 @@ func (h Handlers) planProject(c *endpoint.Call, snap *odb.Snapshot, in api.PlanR
 type projectApply struct {
 	h      Handlers
 	c      *endpoint.Call
-	in     api.ApplyRequest
+	in     projectapi.ApplyRequest
 	reason string
 	code   deployplan.Code
 
 	snap *odb.Snapshot // the basis of planned
 	changeset.Plan
-	out api.Applied
+	out revisionapi.Applied
 }
 
 // applyProject commits documents and packages as one revision, after every node has compiled the
 // packages that changed.
-func (h Handlers) applyProject(c *endpoint.Call, snap *odb.Snapshot, in api.ApplyRequest, reason string) (api.Applied, error) {
+func (h Handlers) applyProject(c *endpoint.Call, snap *odb.Snapshot, in projectapi.ApplyRequest, reason string) (revisionapi.Applied, error) {
 	code, err := h.Changes.Code.Read(c, snap, in.Packages, in.FromFolder)
 	if err != nil {
-		return api.Applied{}, err
+		return revisionapi.Applied{}, err
 	}
 	p := projectApply{h: h, c: c, in: in, reason: reason, code: code, snap: snap}
 	changed := code.ChangedNames()
@@ -132,10 +135,10 @@ func (h Handlers) applyProject(c *endpoint.Call, snap *odb.Snapshot, in api.Appl
 		err = p.commit()
 	}
 	if err != nil {
-		return api.Applied{}, deployplan.Problem(c, err)
+		return revisionapi.Applied{}, deployplan.Problem(c, err)
 	}
 	if len(changed) > 0 {
-		h.Changes.Events.Publish(api.Event{Type: events.Deploy, Revision: p.out.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(changed)})
+		h.Changes.Events.Publish(statusapi.Event{Type: events.Deploy, Revision: p.out.Revision, Actor: c.Caller.Account, Text: endpoint.Shorten(changed)})
 	}
 	for _, r := range result.Packages {
 		code.Named(r.Package).Warnings = r.Warnings
@@ -143,7 +146,7 @@ func (h Handlers) applyProject(c *endpoint.Call, snap *odb.Snapshot, in api.Appl
 	after := promote.After(p.snap, p.Planned)
 	for _, pkg := range code {
 		warnings := slices.Concat(pkg.Warnings, pkg.UnusedFiles(p.snap), pkg.Differences(after), h.Changes.Code.Warnings(c.Env.Running(), h.Changes.Code.RunningServices(pkg.Services), waiting))
-		p.out.Packages = append(p.out.Packages, api.DeployedPackage{
+		p.out.Packages = append(p.out.Packages, serviceapi.DeployedPackage{
 			Package: pkg.Name, Hash: pkg.Hash, Services: pkg.Services, Changed: pkg.Changed, Warnings: deployplan.MessagesOf(pkg.Name, warnings),
 		})
 	}
@@ -155,7 +158,7 @@ func (p *projectApply) plan(compiled []odb.Package) (err error) {
 	for _, pkg := range compiled {
 		p.code.Named(pkg.Name).Services = pkg.Services
 	}
-	in := api.PlanRequest{Documents: p.in.Documents, Prune: p.in.Prune, FromFolder: p.in.FromFolder, Source: p.in.Source, Local: p.in.Local}
+	in := projectapi.PlanRequest{Documents: p.in.Documents, Prune: p.in.Prune, FromFolder: p.in.FromFolder, Source: p.in.Source, Local: p.in.Local}
 	if p.Plan, err = p.h.Changes.PlanWithCode(p.c, p.snap, in, p.code); err != nil {
 		return err
 	}

@@ -3,18 +3,18 @@ package projectadmin
 import (
 	"fmt"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/traffic/outgoing"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
 // narrowProject reduces an export to a selection and what it needs, and warns where that may be incomplete.
-func (h Handlers) narrowProject(c *endpoint.Call, snap *odb.Snapshot, whole api.Project, selected []string) (api.Project, error) {
+func (h Handlers) narrowProject(c *endpoint.Call, snap *odb.Snapshot, whole projectapi.Project, selected []string) (projectapi.Project, error) {
 	code, err := h.analyzedCode(c, snap)
 	if err != nil {
 		return whole, err

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/ops/rehearsal"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )
@@ -90,7 +91,7 @@ func (h Handlers) proposePackages(c *endpoint.Call, packages []api.Package) (p r
 	if p.Checked, err = h.Changes.Code.Compile(c, code); err != nil {
 		return p, err
 	}
-	plan, err := h.Changes.PlanWithCode(c, p.Before, api.PlanRequest{}, code)
+	plan, err := h.Changes.PlanWithCode(c, p.Before, projectapi.PlanRequest{}, code)
 	p.Planned, p.Sources = plan.Planned, code.ChangedSources()
 	return p, err
 }

@@ -5,7 +5,6 @@ import (
 	"context"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/pauseapi"
@@ -13,8 +12,8 @@ import (
 
 // Pause reviews and resumes a paused cluster.
 type Pause interface {
-	Review(ctx context.Context) api.ClusterPause
-	Resume(ctx context.Context, in api.ResumeCluster) error
+	Review(ctx context.Context) pauseapi.ClusterPause
+	Resume(ctx context.Context, in pauseapi.ResumeCluster) error
 	// Decide returns what it has completed, also with an error.
 	Decide(ctx context.Context, in pauseapi.RestoreDecision) (pauseapi.RestoreDecided, error)
 }
@@ -28,18 +27,18 @@ type Handlers struct {
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
 		endpoint.Handle(pauseapi.GetPause, h.review),
-		endpoint.Handle(pauseapi.ResumeCluster, h.resume),
+		endpoint.Handle(pauseapi.ResumeClusterOp, h.resume),
 		endpoint.Handle(pauseapi.DecideRestored, h.decide),
 	}
 }
 
-func (h Handlers) review(c *endpoint.Call, _ wire.None) (api.ClusterPause, error) {
+func (h Handlers) review(c *endpoint.Call, _ wire.None) (pauseapi.ClusterPause, error) {
 	return h.Pause.Review(c.Context()), nil
 }
 
-func (h Handlers) resume(c *endpoint.Call, in wire.Body[api.ResumeCluster]) (api.ClusterPause, error) {
+func (h Handlers) resume(c *endpoint.Call, in wire.Body[pauseapi.ResumeCluster]) (pauseapi.ClusterPause, error) {
 	if err := h.Pause.Resume(c.Context(), in.Body); err != nil {
-		return api.ClusterPause{}, err
+		return pauseapi.ClusterPause{}, err
 	}
 	c.Audit("cluster resumed", "all", in.Body.All, "items", strings.Join(in.Body.Items, ", "))
 	return h.Pause.Review(c.Context()), nil

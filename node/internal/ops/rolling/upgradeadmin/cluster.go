@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/upgradeapi"
@@ -26,44 +27,44 @@ const (
 // Cluster upgrades all nodes and witnesses to signed binaries.
 type Cluster interface {
 	// Members lists the nodes and witnesses.
-	Members(ctx context.Context) ([]api.UpgradeMember, error)
+	Members(ctx context.Context) ([]upgradeapi.UpgradeMember, error)
 	// Upload verifies and stores a binary. size is negative if it is unknown.
-	Upload(ctx context.Context, binary io.Reader, size int64, signature string) (api.UpgradeBinary, error)
+	Upload(ctx context.Context, binary io.Reader, size int64, signature string) (base.UpgradeBinary, error)
 	// Begin starts an upgrade to uploaded binaries, which are identified by their SHA-256.
-	Begin(ctx context.Context, in api.BeginClusterUpgrade, by string) (api.ClusterUpgrade, error)
+	Begin(ctx context.Context, in upgradeapi.BeginClusterUpgrade, by string) (upgradeapi.ClusterUpgrade, error)
 	// State returns the progress of the latest upgrade.
-	State(ctx context.Context) (api.ClusterUpgrade, error)
+	State(ctx context.Context) (upgradeapi.ClusterUpgrade, error)
 	// StateWithOutput is State with the output of failed binaries. That can contain log lines, so it
 	// requires the same role as the log.
-	StateWithOutput(ctx context.Context) (api.ClusterUpgrade, error)
+	StateWithOutput(ctx context.Context) (upgradeapi.ClusterUpgrade, error)
 	// Abort starts a rollback. It returns a Conflict if that is not possible.
-	Abort(ctx context.Context, by string) (api.ClusterUpgrade, error)
+	Abort(ctx context.Context, by string) (upgradeapi.ClusterUpgrade, error)
 }
 
-func (h Handlers) getClusterUpgrade(c *endpoint.Call, _ wire.None) (api.ClusterUpgrade, error) {
+func (h Handlers) getClusterUpgrade(c *endpoint.Call, _ wire.None) (upgradeapi.ClusterUpgrade, error) {
 	if c.Caller.Role.Includes(odb.Support) {
 		return h.Cluster.StateWithOutput(c.Context())
 	}
 	return h.Cluster.State(c.Context())
 }
 
-func (h Handlers) listMembers(c *endpoint.Call, _ wire.None) (api.List[api.UpgradeMember], error) {
+func (h Handlers) listMembers(c *endpoint.Call, _ wire.None) (api.List[upgradeapi.UpgradeMember], error) {
 	members, err := h.Cluster.Members(c.Context())
-	return api.List[api.UpgradeMember]{Items: members}, err
+	return api.List[upgradeapi.UpgradeMember]{Items: members}, err
 }
 
-func (h Handlers) uploadBinary(c *endpoint.Call, in upgradeapi.UploadBinaryInput) (api.UpgradeBinary, error) {
+func (h Handlers) uploadBinary(c *endpoint.Call, in upgradeapi.UploadBinaryInput) (base.UpgradeBinary, error) {
 	signature, err := base64.StdEncoding.DecodeString(in.Signature)
 	if err != nil || len(signature) == 0 {
-		return api.UpgradeBinary{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the header %s is missing or not base64; only signed binaries are accepted", api.SignatureHeader)
+		return base.UpgradeBinary{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "the header %s is missing or not base64; only signed binaries are accepted", upgradeapi.SignatureHeader)
 	}
 	if c.ContentLength > c.Route.MaxBody {
-		return api.UpgradeBinary{}, c.TooLarge()
+		return base.UpgradeBinary{}, c.TooLarge()
 	}
 	body := uploadBody{c, c.Upload(in.Body)}
 	binary, err := h.Cluster.Upload(c.Context(), body, c.ContentLength, string(signature))
 	if err != nil {
-		return api.UpgradeBinary{}, err
+		return base.UpgradeBinary{}, err
 	}
 	c.About("binary", binary.SHA256)
 	c.Audit("binary uploaded", "sha256", binary.SHA256, "platform", binary.Platform)
@@ -90,7 +91,7 @@ func (u uploadBody) Read(b []byte) (int, error) {
 	return n, err
 }
 
-func (h Handlers) beginClusterUpgrade(c *endpoint.Call, in wire.Body[api.BeginClusterUpgrade]) (api.ClusterUpgrade, error) {
+func (h Handlers) beginClusterUpgrade(c *endpoint.Call, in wire.Body[upgradeapi.BeginClusterUpgrade]) (upgradeapi.ClusterUpgrade, error) {
 	seconds := cmp.Or(in.Body.TimeoutSeconds, defaultUpgradeStep)
 	var faults odb.Faults
 	if seconds < minUpgradeStep || seconds > maxUpgradeStep {
@@ -100,22 +101,22 @@ func (h Handlers) beginClusterUpgrade(c *endpoint.Call, in wire.Body[api.BeginCl
 		faults.Add("/binaries", "is required")
 	}
 	if err := faults.Err("start upgrade", ""); err != nil {
-		return api.ClusterUpgrade{}, err
+		return upgradeapi.ClusterUpgrade{}, err
 	}
 	in.Body.TimeoutSeconds = seconds
 	u, err := h.Cluster.Begin(c.Context(), in.Body, c.Caller.Account)
 	if err != nil {
-		return api.ClusterUpgrade{}, err
+		return upgradeapi.ClusterUpgrade{}, err
 	}
 	c.About("upgrade", u.ID)
 	c.Audit("cluster upgrade started", "upgrade", u.ID, "interrupt", u.Interrupt)
 	return u, nil
 }
 
-func (h Handlers) abortClusterUpgrade(c *endpoint.Call, _ wire.None) (api.ClusterUpgrade, error) {
+func (h Handlers) abortClusterUpgrade(c *endpoint.Call, _ wire.None) (upgradeapi.ClusterUpgrade, error) {
 	u, err := h.Cluster.Abort(c.Context(), c.Caller.Account)
 	if err != nil {
-		return api.ClusterUpgrade{}, err
+		return upgradeapi.ClusterUpgrade{}, err
 	}
 	c.About("upgrade", u.ID)
 	c.Audit("cluster upgrade aborted", "upgrade", u.ID)

@@ -14,9 +14,9 @@ import (
 // Node replaces the binary that this node runs.
 type Node interface {
 	// Begin checks a binary on this host and starts the handover to it. After an error, nothing has changed.
-	Begin(ctx context.Context, in api.BeginUpgrade) (api.Upgrade, error)
+	Begin(ctx context.Context, in upgradeapi.BeginUpgrade) (upgradeapi.Upgrade, error)
 	// State returns the progress of the latest upgrade.
-	State() api.Upgrade
+	State() upgradeapi.Upgrade
 }
 
 // Handlers has what the operations need.
@@ -29,26 +29,26 @@ type Handlers struct {
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
 		endpoint.Handle(upgradeapi.GetUpgrade, h.getUpgrade),
-		endpoint.Handle(upgradeapi.BeginUpgrade, h.beginUpgrade),
+		endpoint.Handle(upgradeapi.BeginUpgradeOp, h.beginUpgrade),
 		endpoint.Handle(upgradeapi.GetClusterUpgrade, h.getClusterUpgrade),
 		endpoint.Handle(upgradeapi.ListUpgradeMembers, h.listMembers),
 		endpoint.Handle(upgradeapi.UploadBinary, h.uploadBinary),
-		endpoint.Handle(upgradeapi.BeginClusterUpgrade, h.beginClusterUpgrade),
+		endpoint.Handle(upgradeapi.BeginClusterUpgradeOp, h.beginClusterUpgrade),
 		endpoint.Handle(upgradeapi.AbortClusterUpgrade, h.abortClusterUpgrade),
 	}
 }
 
-func (h Handlers) getUpgrade(*endpoint.Call, wire.None) (api.Upgrade, error) {
+func (h Handlers) getUpgrade(*endpoint.Call, wire.None) (upgradeapi.Upgrade, error) {
 	return h.Node.State(), nil
 }
 
-func (h Handlers) beginUpgrade(c *endpoint.Call, in wire.Body[api.BeginUpgrade]) (api.Upgrade, error) {
+func (h Handlers) beginUpgrade(c *endpoint.Call, in wire.Body[upgradeapi.BeginUpgrade]) (upgradeapi.Upgrade, error) {
 	if !c.Caller.Local {
-		return api.Upgrade{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a node can be upgraded only from its own host, by the user who runs it: signalbox upgrade FILE")
+		return upgradeapi.Upgrade{}, endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "a node can be upgraded only from its own host, by the user who runs it: signalbox upgrade FILE")
 	}
 	u, err := h.Node.Begin(c.Context(), in.Body)
 	if err != nil {
-		return api.Upgrade{}, err
+		return upgradeapi.Upgrade{}, err
 	}
 	c.Audit("the node's program is changed", "file", u.File, "from", u.From, "to", u.To)
 	return u, nil

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/netguard"
+	"signalbox.internal/node/wire/hostapi"
 	"signalbox.internal/odb"
 )
 
@@ -38,7 +39,7 @@ func Addresses(text string) []string {
 }
 
 // Inspect describes the host of a setup link.
-func Inspect(ctx context.Context, link string) (api.SetupHost, error) {
+func Inspect(ctx context.Context, link string) (hostapi.SetupHost, error) {
 	host, state, err := connect(ctx, link)
 	if err == nil {
 		host.Close()
@@ -48,18 +49,18 @@ func Inspect(ctx context.Context, link string) (api.SetupHost, error) {
 
 // Join sends a join request to the host of a link and waits for its node. A node that does not
 // start is a warning in the result, because the host has joined.
-func Join(ctx context.Context, in api.ForwardSetup) (api.SetupResult, error) {
-	if in.Setup.Action != api.SetupJoin {
-		return api.SetupResult{}, odb.Errorf(odb.Invalid, op, "", "a node forwards only the action join; connect to the host directly for any other")
+func Join(ctx context.Context, in hostapi.ForwardSetup) (hostapi.SetupResult, error) {
+	if in.Setup.Action != hostapi.SetupJoin {
+		return hostapi.SetupResult{}, odb.Errorf(odb.Invalid, op, "", "a node forwards only the action join; connect to the host directly for any other")
 	}
 	host, _, err := connect(ctx, in.Link)
 	if err != nil {
-		return api.SetupResult{}, err
+		return hostapi.SetupResult{}, err
 	}
 	defer host.Close()
 	result, err := host.Setup(ctx, in.Setup)
 	if err != nil {
-		return api.SetupResult{}, explain(err)
+		return hostapi.SetupResult{}, explain(err)
 	}
 	if !result.Blocked {
 		if err := awaitStart(ctx, result); err != nil {
@@ -70,27 +71,27 @@ func Join(ctx context.Context, in api.ForwardSetup) (api.SetupResult, error) {
 }
 
 // connect returns the host's state and a client, which the caller closes.
-func connect(ctx context.Context, text string) (*client.Client, api.SetupHost, error) {
+func connect(ctx context.Context, text string) (*client.Client, hostapi.SetupHost, error) {
 	link, err := client.ParseSetupLink(text)
 	if err == nil && link.Code == "" {
 		err = errors.New("the link has no code; copy the entire link")
 	}
 	if err != nil {
-		return nil, api.SetupHost{}, odb.Errorf(odb.Invalid, op, "", "%w", err)
+		return nil, hostapi.SetupHost{}, odb.Errorf(odb.Invalid, op, "", "%w", err)
 	}
 	host, err := setupClient(link)
 	if err != nil {
-		return nil, api.SetupHost{}, err
+		return nil, hostapi.SetupHost{}, err
 	}
 	state, err := host.SetupHost(ctx)
 	if err != nil {
 		host.Close()
-		return nil, api.SetupHost{}, explain(err)
+		return nil, hostapi.SetupHost{}, explain(err)
 	}
 	return host, state, nil
 }
 
-func awaitStart(ctx context.Context, result api.SetupResult) error {
+func awaitStart(ctx context.Context, result hostapi.SetupResult) error {
 	conf, err := cluster.PinnedTLS(strings.TrimPrefix(result.CA, "sha256:"), nil)
 	if err != nil {
 		return err
@@ -113,7 +114,7 @@ func awaitStart(ctx context.Context, result api.SetupResult) error {
 // explain converts an error from the host. It does not wrap the host's response, whose 401 or 403
 // would be mistaken for a rejection of the administrator's own sign-in.
 func explain(err error) error {
-	if p, ok := errors.AsType[*client.Problem](err); ok {
+	if p, ok := errors.AsType[*api.Problem](err); ok {
 		if p.Status == http.StatusConflict {
 			return odb.Errorf(odb.Conflict, op, "", "%s", p.Detail)
 		}

@@ -2,7 +2,6 @@
 package hostadmin
 
 import (
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/setup/forward"
 	"signalbox.internal/node/wire"
@@ -16,22 +15,22 @@ type Handlers struct{}
 // Routes returns the operations with their handlers.
 func (Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(hostapi.InspectHost, inspect),
-		endpoint.Handle(hostapi.ForwardSetup, forwardSetup),
+		endpoint.Handle(hostapi.InspectHostOp, inspect),
+		endpoint.Handle(hostapi.ForwardSetupOp, forwardSetup),
 	}
 }
 
-func inspect(c *endpoint.Call, in wire.Body[api.InspectHost]) (api.SetupHost, error) {
+func inspect(c *endpoint.Call, in wire.Body[hostapi.InspectHost]) (hostapi.SetupHost, error) {
 	c.About("host", forward.Addresses(in.Body.Link)...)
 	return forward.Inspect(c.Context(), in.Body.Link)
 }
 
-func forwardSetup(c *endpoint.Call, in wire.Body[api.ForwardSetup]) (api.SetupResult, error) {
+func forwardSetup(c *endpoint.Call, in wire.Body[hostapi.ForwardSetup]) (hostapi.SetupResult, error) {
 	addresses := forward.Addresses(in.Body.Link)
 	c.About("host", addresses...)
 	result, err := forward.Join(c.Context(), in.Body)
 	if err != nil {
-		return api.SetupResult{}, err
+		return hostapi.SetupResult{}, err
 	}
 	c.About("node", odb.CleanName(result.Node))
 	c.Audit("setup forwarded", "to", addresses, "replace", in.Body.Setup.Replace)

@@ -8,15 +8,16 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler/outlook"
 )
 
 // runJob has a job called now.
-func (h *Handlers) runJob(c *endpoint.Call, in wire.NameAndBody[api.RunJob]) (api.Run, error) {
+func (h *Handlers) runJob(c *endpoint.Call, in wire.NameAndBody[jobapi.RunJob]) (jobapi.Run, error) {
 	j, _, err := h.job(c, in.Name)
 	if err != nil {
-		return api.Run{}, err
+		return jobapi.Run{}, err
 	}
 	run := odb.Run{Job: j.ID, Name: j.Name, Origin: odb.ByHand, Service: j.Spec.Service, By: c.Caller.Account}
 	if payload := bytes.TrimSpace(in.Body.Payload); len(payload) > 0 {
@@ -24,10 +25,10 @@ func (h *Handlers) runJob(c *endpoint.Call, in wire.NameAndBody[api.RunJob]) (ap
 	}
 	planned, err := h.AskRuns(c, j.Name, []odb.Run{run})
 	if err != nil {
-		return api.Run{}, err
+		return jobapi.Run{}, err
 	}
 	if len(planned) == 0 {
-		return api.Run{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "another run was requested at the same instant; retry")
+		return jobapi.Run{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "another run was requested at the same instant; retry")
 	}
 	c.Audit("job run", "job", j.Name, "run", planned[0].ID)
 	h.Scheduler.Nudge(c.Context())
@@ -35,7 +36,7 @@ func (h *Handlers) runJob(c *endpoint.Call, in wire.NameAndBody[api.RunJob]) (ap
 }
 
 // readPause reads a pause that somebody wants.
-func (h *Handlers) readPause(c *endpoint.Call, in api.PauseJobs) (odb.JobState, error) {
+func (h *Handlers) readPause(c *endpoint.Call, in jobapi.PauseJobs) (odb.JobState, error) {
 	why, err := c.Reason(in.Why)
 	if err != nil {
 		return odb.JobState{}, err
@@ -61,49 +62,49 @@ func (h *Handlers) setPause(c *endpoint.Call, s odb.JobState, what, name string)
 	return nil
 }
 
-func (h *Handlers) pauseJob(c *endpoint.Call, in wire.NameAndBody[api.PauseJobs]) (api.Job, error) {
+func (h *Handlers) pauseJob(c *endpoint.Call, in wire.NameAndBody[jobapi.PauseJobs]) (jobapi.Job, error) {
 	s, err := h.readPause(c, in.Body)
 	if err != nil {
-		return api.Job{}, err
+		return jobapi.Job{}, err
 	}
 	return h.changeJob(c, in.Name, s, "job paused")
 }
 
-func (h *Handlers) resumeJob(c *endpoint.Call, in wire.Name) (api.Job, error) {
+func (h *Handlers) resumeJob(c *endpoint.Call, in wire.Name) (jobapi.Job, error) {
 	return h.changeJob(c, in.Name, odb.JobState{By: c.Caller.Account}, "job resumed")
 }
 
-func (h *Handlers) changeJob(c *endpoint.Call, name string, s odb.JobState, what string) (api.Job, error) {
+func (h *Handlers) changeJob(c *endpoint.Call, name string, s odb.JobState, what string) (jobapi.Job, error) {
 	j, _, err := h.job(c, name)
 	if err != nil {
-		return api.Job{}, err
+		return jobapi.Job{}, err
 	}
 	s.Job = j.ID
 	if err := h.setPause(c, s, what, j.Name); err != nil {
-		return api.Job{}, err
+		return jobapi.Job{}, err
 	}
 	states, err := h.Env.Store.JobStates(c.Context())
 	if err != nil {
-		return api.Job{}, err
+		return jobapi.Job{}, err
 	}
 	return h.shownJob(c, j, outlook.StatesOf(states))
 }
 
-func (h *Handlers) pauseSchedule(c *endpoint.Call, in wire.Body[api.PauseJobs]) (api.Schedule, error) {
+func (h *Handlers) pauseSchedule(c *endpoint.Call, in wire.Body[jobapi.PauseJobs]) (jobapi.Schedule, error) {
 	s, err := h.readPause(c, in.Body)
 	if err != nil {
-		return api.Schedule{}, err
+		return jobapi.Schedule{}, err
 	}
 	s.Job = odb.AllJobs
 	if err := h.setPause(c, s, "all jobs paused", ""); err != nil {
-		return api.Schedule{}, err
+		return jobapi.Schedule{}, err
 	}
 	return h.schedule(c, wire.None{})
 }
 
-func (h *Handlers) resumeSchedule(c *endpoint.Call, _ wire.None) (api.Schedule, error) {
+func (h *Handlers) resumeSchedule(c *endpoint.Call, _ wire.None) (jobapi.Schedule, error) {
 	if err := h.setPause(c, odb.JobState{Job: odb.AllJobs, By: c.Caller.Account}, "all jobs resumed", ""); err != nil {
-		return api.Schedule{}, err
+		return jobapi.Schedule{}, err
 	}
 	return h.schedule(c, wire.None{})
 }
@@ -112,10 +113,10 @@ func (h *Handlers) resumeSchedule(c *endpoint.Call, _ wire.None) (api.Schedule, 
 const firstShown = 100
 
 // backfill has a job called for times that have passed.
-func (h *Handlers) backfill(c *endpoint.Call, in wire.NameAndBody[api.Backfill]) (api.Backfilled, error) {
+func (h *Handlers) backfill(c *endpoint.Call, in wire.NameAndBody[jobapi.Backfill]) (jobapi.Backfilled, error) {
 	j, _, err := h.job(c, in.Name)
 	if err != nil {
-		return api.Backfilled{}, err
+		return jobapi.Backfilled{}, err
 	}
 	var faults odb.Faults
 	switch now := h.Env.Now(); {
@@ -129,20 +130,20 @@ func (h *Handlers) backfill(c *endpoint.Call, in wire.NameAndBody[api.Backfill])
 		}
 	}
 	if err := faults.Err("backfill", j.Name); err != nil {
-		return api.Backfilled{}, err
+		return jobapi.Backfilled{}, err
 	}
 	due := j.Due(in.Body.From, in.Body.To)
 	fresh, err := h.fillBack(c, j, due, in.Body)
 	if err != nil {
-		return api.Backfilled{}, err
+		return jobapi.Backfilled{}, err
 	}
-	out := api.Backfilled{Job: j.Name, Calls: len(fresh), Before: len(due) - len(fresh), DryRun: in.Body.DryRun}
+	out := jobapi.Backfilled{Job: j.Name, Calls: len(fresh), Before: len(due) - len(fresh), DryRun: in.Body.DryRun}
 	out.First = calls(fresh[:min(len(fresh), firstShown)]).Items
 	return out, nil
 }
 
 // fillBack plans the calls that no backfill has planned before, or only finds them.
-func (h *Handlers) fillBack(c *endpoint.Call, j *outlook.Job, due []outlook.Call, in api.Backfill) ([]outlook.Call, error) {
+func (h *Handlers) fillBack(c *endpoint.Call, j *outlook.Job, due []outlook.Call, in jobapi.Backfill) ([]outlook.Call, error) {
 	if in.DryRun {
 		return h.notFilled(c, j, due, in)
 	}
@@ -164,7 +165,7 @@ func (h *Handlers) fillBack(c *endpoint.Call, j *outlook.Job, due []outlook.Call
 }
 
 // notFilled returns the calls that no backfill has planned.
-func (h *Handlers) notFilled(c *endpoint.Call, j *outlook.Job, due []outlook.Call, in api.Backfill) ([]outlook.Call, error) {
+func (h *Handlers) notFilled(c *endpoint.Call, j *outlook.Job, due []outlook.Call, in jobapi.Backfill) ([]outlook.Call, error) {
 	there := map[int64]bool{}
 	for q := (odb.RunQuery{Job: j.ID, Origin: odb.ByBackfill, From: in.From, To: in.To, Limit: 1000}); ; {
 		page, err := h.Env.Store.ListRuns(c.Context(), q)

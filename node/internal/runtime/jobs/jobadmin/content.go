@@ -1,16 +1,16 @@
 package jobadmin
 
 import (
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
 )
 
 // runWithContent converts a run, with as much of its payload and output as the caller may read. Such a read
 // is audited.
-func runWithContent(c *endpoint.Call, r odb.Run) api.Run {
+func runWithContent(c *endpoint.Call, r odb.Run) jobapi.Run {
 	out := RunOf(visibleRun(c, r))
 	if r.Own || len(r.Payload)+len(r.Output) == 0 {
 		return out

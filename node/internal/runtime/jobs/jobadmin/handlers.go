@@ -4,7 +4,6 @@ package jobadmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/wire/jobapi"
@@ -14,7 +13,7 @@ import (
 // Scheduler is the cluster's scheduler, as seen from any node.
 type Scheduler interface {
 	// Schedule returns its status, without pauses and runs.
-	Schedule(ctx context.Context) api.Schedule
+	Schedule(ctx context.Context) jobapi.Schedule
 	// Nudge makes the leader read the requested runs and pauses now.
 	Nudge(ctx context.Context)
 	// Cancel asks the leader to cancel a run. It returns false if the leader does not know the run.
@@ -37,20 +36,20 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h *Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(jobapi.Schedule, h.schedule),
+		endpoint.Handle(jobapi.GetSchedule, h.schedule),
 		endpoint.Handle(jobapi.PauseSchedule, h.pauseSchedule),
 		endpoint.Handle(jobapi.ResumeSchedule, h.resumeSchedule),
 		endpoint.Handle(jobapi.NextCalls, h.nextCalls),
 		endpoint.Handle(jobapi.ScheduleLoad, h.scheduleLoad),
-		endpoint.Handle(jobapi.PreviewJob, h.previewJob),
+		endpoint.Handle(jobapi.PreviewJobOp, h.previewJob),
 		endpoint.Handle(jobapi.ListJobs, h.listJobs),
 		endpoint.Handle(jobapi.ShowJob, h.showJob),
 		endpoint.Handle(jobapi.NextOfJob, h.nextOfJob),
-		endpoint.Handle(jobapi.WhyNot, h.whyNot),
-		endpoint.Handle(jobapi.RunJob, h.runJob),
+		endpoint.Handle(jobapi.GetWhyNot, h.whyNot),
+		endpoint.Handle(jobapi.RunJobOp, h.runJob),
 		endpoint.Handle(jobapi.PauseJob, h.pauseJob),
 		endpoint.Handle(jobapi.ResumeJob, h.resumeJob),
-		endpoint.Handle(jobapi.Backfill, h.backfill),
+		endpoint.Handle(jobapi.BackfillOp, h.backfill),
 		endpoint.Handle(jobapi.ListRuns, h.listRuns),
 		endpoint.Handle(jobapi.ShowRun, h.showRun),
 		endpoint.Handle(jobapi.CancelRun, h.cancelRun),

@@ -58,21 +58,21 @@ func (h *Handlers) job(c *endpoint.Call, name string) (*outlook.Job, outlook.Sta
 }
 
 // listJobs answers one page, by name.
-func (h *Handlers) listJobs(c *endpoint.Call, in jobapi.ListJobsInput) (api.List[api.Job], error) {
+func (h *Handlers) listJobs(c *endpoint.Call, in jobapi.ListJobsInput) (api.List[jobapi.Job], error) {
 	all, states, err := h.Jobs(c)
 	if err != nil {
-		return api.List[api.Job]{}, err
+		return api.List[jobapi.Job]{}, err
 	}
 	open, err := h.openRuns(c.Context(), "")
 	if err != nil {
-		return api.List[api.Job]{}, err
+		return api.List[jobapi.Job]{}, err
 	}
 	text := strings.ToLower(in.Q)
 	known := []string{"", jobWaiting, jobRunning, jobPaused, jobDisabled, jobOver}
 	if !slices.Contains(known, in.State) {
-		return api.List[api.Job]{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter state %.50q; expected one of %s", in.State, strings.Join(known[1:], ", "))
+		return api.List[jobapi.Job]{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter state %.50q; expected one of %s", in.State, strings.Join(known[1:], ", "))
 	}
-	page := api.List[api.Job]{Items: []api.Job{}}
+	page := api.List[jobapi.Job]{Items: []jobapi.Job{}}
 	for _, j := range all.Jobs() {
 		if j.Name <= in.After || !strings.Contains(strings.ToLower(j.Name+"\n"+j.Spec.Service+"\n"+j.Spec.Description), text) {
 			continue
@@ -90,22 +90,22 @@ func (h *Handlers) listJobs(c *endpoint.Call, in jobapi.ListJobsInput) (api.List
 	return page, h.lastRuns(c, page.Items)
 }
 
-func (h *Handlers) showJob(c *endpoint.Call, in wire.Name) (api.Job, error) {
+func (h *Handlers) showJob(c *endpoint.Call, in wire.Name) (jobapi.Job, error) {
 	j, states, err := h.job(c, in.Name)
 	if err != nil {
-		return api.Job{}, err
+		return jobapi.Job{}, err
 	}
 	return h.shownJob(c, j, states)
 }
 
-func (h *Handlers) shownJob(c *endpoint.Call, j *outlook.Job, states outlook.States) (api.Job, error) {
+func (h *Handlers) shownJob(c *endpoint.Call, j *outlook.Job, states outlook.States) (jobapi.Job, error) {
 	open, err := h.openRuns(c.Context(), j.ID)
 	if err != nil {
-		return api.Job{}, err
+		return jobapi.Job{}, err
 	}
-	one := []api.Job{h.JobOf(j, states, open, h.Env.Now())}
+	one := []jobapi.Job{h.JobOf(j, states, open, h.Env.Now())}
 	if err := h.lastRuns(c, one); err != nil {
-		return api.Job{}, err
+		return jobapi.Job{}, err
 	}
 	return one[0], nil
 }
@@ -120,8 +120,8 @@ const (
 )
 
 // JobOf returns the status of a job, without its last run. open has the runs that are queued or running.
-func (h *Handlers) JobOf(j *outlook.Job, states outlook.States, open []odb.Run, now time.Time) api.Job {
-	out := api.Job{
+func (h *Handlers) JobOf(j *outlook.Job, states outlook.States, open []odb.Run, now time.Time) jobapi.Job {
+	out := jobapi.Job{
 		Job: j.Name, ID: j.ID, Service: j.Spec.Service, When: j.When(), Zone: j.Spec.Zone, State: jobWaiting,
 		Failures: states[j.ID].Failures, Text: j.Spec.Description, Warning: j.Spec.Warning(),
 	}
@@ -158,19 +158,19 @@ func (h *Handlers) JobOf(j *outlook.Job, states outlook.States, open []odb.Run, 
 	return out
 }
 
-func pauseOf(s odb.JobState) *api.Pause {
+func pauseOf(s odb.JobState) *jobapi.Pause {
 	cause := base.NewCause(base.CauseOperator, "by", s.By)
 	if s.By == "" {
 		cause = base.NewCause(base.CauseJobFailures)
 	}
-	return &api.Pause{Since: s.Since, Until: s.Until, By: s.By, Why: s.Why, All: s.Job == odb.AllJobs, Cause: cause}
+	return &jobapi.Pause{Since: s.Since, Until: s.Until, By: s.By, Why: s.Why, All: s.Job == odb.AllJobs, Cause: cause}
 }
 
 // calls answers calls that are to come.
-func calls(list []outlook.Call) api.List[api.Planned] {
-	out := api.List[api.Planned]{Items: []api.Planned{}}
+func calls(list []outlook.Call) api.List[jobapi.Planned] {
+	out := api.List[jobapi.Planned]{Items: []jobapi.Planned{}}
 	for _, one := range list {
-		out.Items = append(out.Items, api.Planned{
+		out.Items = append(out.Items, jobapi.Planned{
 			Job: one.Job.Name, Planned: one.At, Local: one.At.In(one.Job.Zone()).Format("2006-01-02 15:04:05 -07:00"), Note: one.Job.Note(one.At),
 			Warning: one.Job.Spec.Warning(),
 		})
@@ -188,27 +188,27 @@ func callCount(n int) (int, error) {
 	return n, nil
 }
 
-func (h *Handlers) nextOfJob(c *endpoint.Call, in jobapi.NextOfJobInput) (api.List[api.Planned], error) {
+func (h *Handlers) nextOfJob(c *endpoint.Call, in jobapi.NextOfJobInput) (api.List[jobapi.Planned], error) {
 	n, err := callCount(in.N)
 	if err != nil {
-		return api.List[api.Planned]{}, err
+		return api.List[jobapi.Planned]{}, err
 	}
 	j, states, err := h.job(c, in.Name)
 	if err != nil {
-		return api.List[api.Planned]{}, err
+		return api.List[jobapi.Planned]{}, err
 	}
 	now := h.Env.Now()
 	return calls(j.Next(h.withClusterPause(states), now, now, n)), nil
 }
 
-func (h *Handlers) nextCalls(c *endpoint.Call, in jobapi.NextCallsInput) (api.List[api.Planned], error) {
+func (h *Handlers) nextCalls(c *endpoint.Call, in jobapi.NextCallsInput) (api.List[jobapi.Planned], error) {
 	n, err := callCount(in.N)
 	if err != nil {
-		return api.List[api.Planned]{}, err
+		return api.List[jobapi.Planned]{}, err
 	}
 	all, states, err := h.Jobs(c)
 	if err != nil {
-		return api.List[api.Planned]{}, err
+		return api.List[jobapi.Planned]{}, err
 	}
 	now := h.Env.Now()
 	from := in.From
@@ -221,7 +221,7 @@ func (h *Handlers) nextCalls(c *endpoint.Call, in jobapi.NextCallsInput) (api.Li
 	}
 	j := all.Job(name)
 	if j == nil {
-		return api.List[api.Planned]{}, endpoint.NotFound("job", name)
+		return api.List[jobapi.Planned]{}, endpoint.NotFound("job", name)
 	}
 	return calls(j.Next(h.withClusterPause(states), now, from, n)), nil
 }

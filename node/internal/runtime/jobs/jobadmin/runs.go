@@ -23,8 +23,8 @@ const lateAfter = 10 * time.Second
 
 // RunOf converts a run for a response. It omits the payload and the output, except that of a built-in job, and
 // does not withhold the error.
-func RunOf(r odb.Run) api.Run {
-	out := api.Run{
+func RunOf(r odb.Run) jobapi.Run {
+	out := jobapi.Run{
 		ID: r.ID, Job: r.Name, Planned: r.Planned, Origin: string(r.Origin), State: string(r.State), Reason: r.Reason,
 		Started: r.Started, Finished: r.Finished, Node: r.Node, Term: r.Term, Attempt: r.Attempt, CID: r.CID, Service: r.Service, Version: r.Version,
 		By: r.By, After: r.After, Size: r.Size, Own: r.Own,
@@ -55,7 +55,7 @@ func (h *Handlers) openRuns(ctx context.Context, id string) ([]odb.Run, error) {
 
 // lastRuns adds to jobs the last run that was begun or left out. Those that ran lately are
 // found together.
-func (h *Handlers) lastRuns(c *endpoint.Call, jobs []api.Job) error {
+func (h *Handlers) lastRuns(c *endpoint.Call, jobs []jobapi.Job) error {
 	ctx, last := c.Context(), map[string]odb.Run{}
 	to := h.Env.Now().Add(time.Minute) // later rows were written while the clock was ahead
 	if len(jobs) > 1 {
@@ -89,7 +89,7 @@ func (h *Handlers) lastRuns(c *endpoint.Call, jobs []api.Job) error {
 }
 
 // lastOf shows a run in a list of jobs.
-func lastOf(r odb.Run) *api.Run {
+func lastOf(r odb.Run) *jobapi.Run {
 	shown := RunOf(r)
 	return &shown
 }
@@ -100,17 +100,17 @@ func begun() []odb.RunState {
 }
 
 // listRuns answers one page, newest first.
-func (h *Handlers) listRuns(c *endpoint.Call, in jobapi.ListRunsInput) (api.List[api.Run], error) {
+func (h *Handlers) listRuns(c *endpoint.Call, in jobapi.ListRunsInput) (api.List[jobapi.Run], error) {
 	q, err := runQuery(in)
 	if err != nil {
-		return api.List[api.Run]{}, err
+		return api.List[jobapi.Run]{}, err
 	}
 	name := odb.CleanName(in.Job)
 	known := true
 	if name != "" {
 		snap, err := c.Readable()
 		if err != nil {
-			return api.List[api.Run]{}, err
+			return api.List[jobapi.Run]{}, err
 		}
 		def, ok := snap.Get("job", name)
 		q.Job = def.ID
@@ -123,11 +123,11 @@ func (h *Handlers) listRuns(c *endpoint.Call, in jobapi.ListRunsInput) (api.List
 	runs, err := h.readRuns(c, q)
 	switch {
 	case err != nil:
-		return api.List[api.Run]{}, err
+		return api.List[jobapi.Run]{}, err
 	case len(runs) == 0 && !known && q.Before == "":
-		return api.List[api.Run]{}, endpoint.NotFound("job", name)
+		return api.List[jobapi.Run]{}, endpoint.NotFound("job", name)
 	}
-	out := api.List[api.Run]{Items: []api.Run{}}
+	out := api.List[jobapi.Run]{Items: []jobapi.Run{}}
 	for i, r := range runs {
 		if i == limit {
 			out.Next = runs[limit-1].ID
@@ -177,29 +177,29 @@ func runQuery(in jobapi.ListRunsInput) (odb.RunQuery, error) {
 	return q, nil
 }
 
-func (h *Handlers) showRun(c *endpoint.Call, in wire.ID) (api.Run, error) {
+func (h *Handlers) showRun(c *endpoint.Call, in wire.ID) (jobapi.Run, error) {
 	r, err := h.Env.Store.RunByID(c.Context(), in.ID)
 	return runWithContent(c, r), err
 }
 
 // cancelRun ends a run that waits or runs.
-func (h *Handlers) cancelRun(c *endpoint.Call, in wire.ID) (api.Run, error) {
+func (h *Handlers) cancelRun(c *endpoint.Call, in wire.ID) (jobapi.Run, error) {
 	const op = "cancel run"
 	r, err := h.Env.Store.RunByID(c.Context(), in.ID)
 	switch {
 	case err != nil:
-		return api.Run{}, err
+		return jobapi.Run{}, err
 	case !r.State.Open():
-		return api.Run{}, odb.Errorf(odb.Conflict, op, r.ID, "the run has already finished (%s)", strings.ReplaceAll(string(r.State), "_", " "))
+		return jobapi.Run{}, odb.Errorf(odb.Conflict, op, r.ID, "the run has already finished (%s)", strings.ReplaceAll(string(r.State), "_", " "))
 	case r.Own:
-		return api.Run{}, odb.Errorf(odb.Conflict, op, r.ID, "runs of built-in jobs cannot be cancelled")
+		return jobapi.Run{}, odb.Errorf(odb.Conflict, op, r.ID, "runs of built-in jobs cannot be cancelled")
 	}
 	known, err := h.Scheduler.Cancel(c.Context(), r.ID, c.Caller.Account)
 	if err != nil {
-		return api.Run{}, fmt.Errorf("%s %s: %w", op, r.ID, err)
+		return jobapi.Run{}, fmt.Errorf("%s %s: %w", op, r.ID, err)
 	}
 	if !known {
-		return api.Run{}, odb.Errorf(odb.Conflict, op, r.ID, "the scheduler leader does not know this run: it has just finished or was just requested, or there is no leader; check its state and retry")
+		return jobapi.Run{}, odb.Errorf(odb.Conflict, op, r.ID, "the scheduler leader does not know this run: it has just finished or was just requested, or there is no leader; check its state and retry")
 	}
 	c.Audit("run cancelled", "job", r.Name, "run", r.ID)
 	r, err = h.Env.Store.RunByID(c.Context(), r.ID)

@@ -15,38 +15,38 @@ import (
 	"signalbox.internal/scheduler"
 )
 
-func (h *Handlers) retryRun(c *endpoint.Call, in jobapi.DecideRunInput) (api.Run, error) {
+func (h *Handlers) retryRun(c *endpoint.Call, in jobapi.DecideRunInput) (jobapi.Run, error) {
 	const op = "retry run"
 	r, err := h.undecidedRun(c, op, in)
 	if err != nil {
-		return api.Run{}, err
+		return jobapi.Run{}, err
 	}
 	snap := h.Env.Running()
 	all := snap.List("job")
 	i := slices.IndexFunc(all, func(d odb.Definition) bool { return d.ID == r.Job })
 	if i < 0 {
-		return api.Run{}, odb.Errorf(odb.Conflict, op, r.ID, "its job %s was deleted; restore it first (see signalbox history)", r.Name)
+		return jobapi.Run{}, odb.Errorf(odb.Conflict, op, r.ID, "its job %s was deleted; restore it first (see signalbox history)", r.Name)
 	}
 	if err := snap.CheckResumed("job", all[i].Name); err != nil {
-		return api.Run{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "%v", err)
+		return jobapi.Run{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "%v", err)
 	}
 	r, err = h.decide(c, op, scheduler.Decision{Run: r.ID, Attempt: r.Attempt, Retry: true, By: c.Caller.Account})
 	if err != nil {
-		return api.Run{}, err
+		return jobapi.Run{}, err
 	}
 	c.Audit("run retried", "job", r.Name, "run", r.ID)
 	return *lastOf(visibleRun(c, r)), nil
 }
 
-func (h *Handlers) dismissRun(c *endpoint.Call, in jobapi.DecideRunInput) (api.Run, error) {
+func (h *Handlers) dismissRun(c *endpoint.Call, in jobapi.DecideRunInput) (jobapi.Run, error) {
 	const op = "dismiss run"
 	r, err := h.undecidedRun(c, op, in)
 	if err != nil {
-		return api.Run{}, err
+		return jobapi.Run{}, err
 	}
 	r, err = h.decide(c, op, scheduler.Decision{Run: r.ID, Attempt: r.Attempt, By: c.Caller.Account})
 	if err != nil {
-		return api.Run{}, err
+		return jobapi.Run{}, err
 	}
 	c.Audit("run dismissed", "job", r.Name, "run", r.ID)
 	return *lastOf(visibleRun(c, r)), nil

@@ -14,33 +14,33 @@ import (
 )
 
 // whyNot tells why a job was or was not called at a time.
-func (h *Handlers) whyNot(c *endpoint.Call, in jobapi.WhyNotInput) (api.WhyNot, error) {
+func (h *Handlers) whyNot(c *endpoint.Call, in jobapi.WhyNotInput) (jobapi.WhyNot, error) {
 	q := outlook.Question{Name: odb.CleanName(in.Name), Now: h.Env.Now()}
 	snap, err := c.Readable()
 	if err != nil {
-		return api.WhyNot{}, err
+		return jobapi.WhyNot{}, err
 	}
 	log, id, err := h.jobLog(c, snap, q.Name)
 	if err != nil {
-		return api.WhyNot{}, err
+		return jobapi.WhyNot{}, err
 	}
 	if len(log) == 0 {
-		return api.WhyNot{}, endpoint.NotFound("job", q.Name)
+		return jobapi.WhyNot{}, endpoint.NotFound("job", q.Name)
 	}
 	now := versions(log, id, snap) // with the calendars of now, to know the zone and the last call
 	if q.Span, err = askedSpan(in.At, now, q.Now); err != nil {
-		return api.WhyNot{}, err
+		return jobapi.WhyNot{}, err
 	}
 	then, err := h.calendarsAt(c, snap, q.Span.From)
 	if err != nil {
-		return api.WhyNot{}, err
+		return jobapi.WhyNot{}, err
 	}
 	q.Versions = versions(log, id, then)
 	if err := h.readLedger(c, &q, id); err != nil {
-		return api.WhyNot{}, err
+		return jobapi.WhyNot{}, err
 	}
 	answer := outlook.Why(q)
-	out := api.WhyNot{Job: q.Name, At: q.Span.From.UTC(), Answer: answer.Text, Facts: answer.Facts, Zone: answer.Zone}
+	out := jobapi.WhyNot{Job: q.Name, At: q.Span.From.UTC(), Answer: answer.Text, Facts: answer.Facts, Zone: answer.Zone}
 	if answer.Run != nil {
 		run := RunOf(*answer.Run)
 		out.Run = &run

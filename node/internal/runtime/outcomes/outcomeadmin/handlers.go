@@ -4,7 +4,6 @@ package outcomeadmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
@@ -15,8 +14,8 @@ import (
 // Store stores the outcomes; see [outcomes.Store].
 type Store interface {
 	unknownstep.Records
-	Settle(ctx context.Context, in api.OnceDecision) (outcomes.Decision, error)
-	Release(ctx context.Context, in api.OnceDecision) (outcomes.Decision, error)
+	Settle(ctx context.Context, in outcomeapi.OnceDecision) (outcomes.Decision, error)
+	Release(ctx context.Context, in outcomeapi.OnceDecision) (outcomes.Decision, error)
 }
 
 // Handlers has what the operations need.

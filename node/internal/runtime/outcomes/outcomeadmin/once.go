@@ -11,7 +11,9 @@ import (
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/outcomeapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
@@ -19,7 +21,7 @@ import (
 // maxStepKey exceeds the length of any workflow step's key.
 const maxStepKey = 4096
 
-func (h Handlers) listOnce(c *endpoint.Call, in outcomeapi.ListOnceInput) (api.List[api.OnceRecord], error) {
+func (h Handlers) listOnce(c *endpoint.Call, in outcomeapi.ListOnceInput) (api.List[outcomeapi.OnceRecord], error) {
 	page, err := unknownstep.List(c.Context(), h.Store, in, h.Workflows, c.Content())
 	var read []string
 	for _, r := range page.Items {
@@ -33,33 +35,33 @@ func (h Handlers) listOnce(c *endpoint.Call, in outcomeapi.ListOnceInput) (api.L
 	return page, err
 }
 
-func (h Handlers) settleOnce(c *endpoint.Call, in wire.Body[api.OnceDecision]) (api.OnceDecided, error) {
+func (h Handlers) settleOnce(c *endpoint.Call, in wire.Body[outcomeapi.OnceDecision]) (outcomeapi.OnceDecided, error) {
 	if unknownstep.IsKey(in.Body.Key) {
-		return h.decideStep(c, api.RunSettle, in.Body)
+		return h.decideStep(c, workflowapi.RunSettle, in.Body)
 	}
 	return h.decideOnce(c, "recorded that it happened", h.Store.Settle, in.Body)
 }
 
-func (h Handlers) releaseOnce(c *endpoint.Call, in wire.Body[api.OnceDecision]) (api.OnceDecided, error) {
+func (h Handlers) releaseOnce(c *endpoint.Call, in wire.Body[outcomeapi.OnceDecision]) (outcomeapi.OnceDecided, error) {
 	if unknownstep.IsKey(in.Body.Key) {
-		return h.decideStep(c, api.RunRetry, in.Body)
+		return h.decideStep(c, workflowapi.RunRetry, in.Body)
 	}
 	return h.decideOnce(c, "recorded that it did not happen", h.Store.Release, in.Body)
 }
 
 // decideOnce stores a decision and resends its messages. Its audit entry omits the result, which is message content.
-func (h Handlers) decideOnce(c *endpoint.Call, what string, decide func(context.Context, api.OnceDecision) (outcomes.Decision, error), in api.OnceDecision) (api.OnceDecided, error) {
+func (h Handlers) decideOnce(c *endpoint.Call, what string, decide func(context.Context, outcomeapi.OnceDecision) (outcomes.Decision, error), in outcomeapi.OnceDecision) (outcomeapi.OnceDecided, error) {
 	in.Key = textlimit.Runes(in.Key, 2*odb.MaxOnceKey) // for errors; it is still too long to exist
 	shown := c.Env.Mask(in.Key)
 	c.About("once", shown)
 	d, err := decide(c.Context(), in)
 	if e, ok := errors.AsType[*odb.Error](err); ok && c.Env.Mask(e.Key) != e.Key {
-		return api.OnceDecided{}, &odb.Error{Op: e.Op, Key: shown, Kind: e.Kind, Err: e.Err}
+		return outcomeapi.OnceDecided{}, &odb.Error{Op: e.Op, Key: shown, Kind: e.Kind, Err: e.Err}
 	}
 	if err != nil {
-		return api.OnceDecided{}, err
+		return outcomeapi.OnceDecided{}, err
 	}
-	out := api.OnceDecided{Key: shown, Resent: []api.Resent{}}
+	out := outcomeapi.OnceDecided{Key: shown, Resent: []messageapi.Resent{}}
 	if !in.NoResend {
 		resent, err := d.Continue(c.Context(), h.Messages, c.Caller.Account, c.Content())
 		out.Resent = append(out.Resent, resent...)
@@ -72,7 +74,7 @@ func (h Handlers) decideOnce(c *endpoint.Call, what string, decide func(context.
 }
 
 // countResent says how many of the selected messages were resent. A skipped one has no new correlation ID.
-func countResent(selected []api.Resent) string {
+func countResent(selected []messageapi.Resent) string {
 	sent := map[string]bool{} // several IDs can name one message
 	for _, r := range selected {
 		if r.CID != "" {
@@ -83,20 +85,20 @@ func countResent(selected []api.Resent) string {
 }
 
 // decideStep settles or retries a step from the list of unknown outcomes.
-func (h Handlers) decideStep(c *endpoint.Call, action string, in api.OnceDecision) (api.OnceDecided, error) {
+func (h Handlers) decideStep(c *endpoint.Call, action string, in outcomeapi.OnceDecision) (outcomeapi.OnceDecided, error) {
 	in.Key = textlimit.Runes(in.Key, maxStepKey)
 	c.About("once", c.Env.Mask(in.Key))
 	request, err := unknownstep.Action(c.Context(), h.Workflows, action, in)
 	if err != nil {
-		return api.OnceDecided{}, err
+		return outcomeapi.OnceDecided{}, err
 	}
 	out, err := h.Workflows.ChangeRuns(c, action, request)
 	if err != nil {
-		return api.OnceDecided{}, err
+		return outcomeapi.OnceDecided{}, err
 	}
 	if o := out[0]; !o.Changed {
 		kinds := map[string]odb.ErrorKind{api.CodeNotFound: odb.NotFound, api.CodeInvalid: odb.Invalid, api.CodeUnavailable: odb.Unavailable}
-		return api.OnceDecided{}, odb.Errorf(cmp.Or(kinds[o.Code], odb.Conflict), "decide", in.Key, "%s", o.Detail)
+		return outcomeapi.OnceDecided{}, odb.Errorf(cmp.Or(kinds[o.Code], odb.Conflict), "decide", in.Key, "%s", o.Detail)
 	}
-	return api.OnceDecided{Key: in.Key, Resent: []api.Resent{}, Warning: out[0].Detail}, nil
+	return outcomeapi.OnceDecided{Key: in.Key, Resent: []messageapi.Resent{}, Warning: out[0].Detail}, nil
 }

@@ -4,7 +4,6 @@ package trialadmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/deploy"
@@ -16,9 +15,9 @@ import (
 // Trials runs undeployed code; see the package rehearse. Run, Call and Preview return a
 // *engine.BuildError if the package does not compile.
 type Trials interface {
-	Run(ctx context.Context, src deploy.Source, message string, live bool, p content.Permission) (api.Trial, error)
-	Call(ctx context.Context, src deploy.Source, c *service.Call, live bool) (api.Trial, error)
-	Preview(ctx context.Context, channel *odb.ChannelSpec, name string, sample []byte, src *deploy.Source) (api.SampleResult, error)
+	Run(ctx context.Context, src deploy.Source, message string, live bool, p content.Permission) (trialapi.Trial, error)
+	Call(ctx context.Context, src deploy.Source, c *service.Call, live bool) (trialapi.Trial, error)
+	Preview(ctx context.Context, channel *odb.ChannelSpec, name string, sample []byte, src *deploy.Source) (trialapi.SampleResult, error)
 	Query(ctx context.Context, connection, sql string, params map[string]any, rows any) error
 }
 

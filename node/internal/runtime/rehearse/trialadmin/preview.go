@@ -18,53 +18,53 @@ import (
 	"signalbox.internal/odb"
 )
 
-func (h Handlers) previewSample(c *endpoint.Call, in wire.Body[api.SampleRequest]) (api.SampleResult, error) {
+func (h Handlers) previewSample(c *endpoint.Call, in wire.Body[trialapi.SampleRequest]) (trialapi.SampleResult, error) {
 	if len(in.Body.Sample) == 0 || len(in.Body.Sample) > rehearse.MaxSample {
-		return api.SampleResult{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "the sample has %d bytes; send between 1 byte and 2 MiB", len(in.Body.Sample))
+		return trialapi.SampleResult{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "the sample has %d bytes; send between 1 byte and 2 MiB", len(in.Body.Sample))
 	}
 	decoded, err := odb.Decode("channel", in.Body.Channel)
 	if err != nil {
-		return api.SampleResult{}, err
+		return trialapi.SampleResult{}, err
 	}
 	channel, _ := decoded.(*odb.ChannelSpec)
 	if !slices.Contains([]string{"csv", "xlsx", "json", "xml"}, channel.Body) {
-		return api.SampleResult{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "the channel has body=%s; set it to csv, xlsx, json or xml", channel.Body)
+		return trialapi.SampleResult{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "the channel has body=%s; set it to csv, xlsx, json or xml", channel.Body)
 	}
 	var src *deploy.Source
 	if in.Body.Package != nil {
 		sources, err := deployplan.SourcesOf([]api.Package{*in.Body.Package})
 		if err != nil {
-			return api.SampleResult{}, err
+			return trialapi.SampleResult{}, err
 		}
 		if err := deployplan.MayRun(c, sources...); err != nil {
-			return api.SampleResult{}, err
+			return trialapi.SampleResult{}, err
 		}
 		src = &sources[0]
 	}
 	done, err := c.Env.CheckSlot(c.Context())
 	if err != nil {
-		return api.SampleResult{}, err
+		return trialapi.SampleResult{}, err
 	}
 	defer done()
 	out, err := h.Trials.Preview(c.Context(), channel, in.Body.Name, in.Body.Sample, src)
 	if build, ok := errors.AsType[*engine.BuildError](err); ok {
-		return api.SampleResult{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "%v", build)
+		return trialapi.SampleResult{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "%v", build)
 	}
 	return out, err
 }
 
-func (h Handlers) listTables(c *endpoint.Call, in wire.Name) (api.SQLTables, error) {
+func (h Handlers) listTables(c *endpoint.Call, in wire.Name) (trialapi.SQLTables, error) {
 	driver, query, err := h.catalog(c, in.Name)
 	if err != nil {
-		return api.SQLTables{}, err
+		return trialapi.SQLTables{}, err
 	}
 	return sqlcatalog.Tables(driver, query)
 }
 
-func (h Handlers) listColumns(c *endpoint.Call, in trialapi.ListColumnsInput) (api.SQLColumns, error) {
+func (h Handlers) listColumns(c *endpoint.Call, in trialapi.ListColumnsInput) (trialapi.SQLColumns, error) {
 	driver, query, err := h.catalog(c, in.Name)
 	if err != nil {
-		return api.SQLColumns{}, err
+		return trialapi.SQLColumns{}, err
 	}
 	return sqlcatalog.Columns(driver, query, sqlcatalog.SQLTable{Schema: in.Schema, Name: in.Table})
 }

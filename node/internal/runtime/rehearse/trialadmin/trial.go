@@ -10,27 +10,28 @@ import (
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/trialapi"
 	"signalbox.internal/odb"
 )
 
-func (h Handlers) tryPackage(c *endpoint.Call, in wire.Body[api.TrialRequest]) (api.Trial, error) {
+func (h Handlers) tryPackage(c *endpoint.Call, in wire.Body[trialapi.TrialRequest]) (trialapi.Trial, error) {
 	sources, err := deployplan.SourcesOf([]api.Package{in.Body.Package})
 	if err != nil {
-		return api.Trial{}, err
+		return trialapi.Trial{}, err
 	}
 	c.About("package", sources[0].Name)
 	if err := deployplan.MayRun(c, sources...); err != nil {
-		return api.Trial{}, err
+		return trialapi.Trial{}, err
 	}
 	if err := checkTrialInput(c, in.Body); err != nil {
-		return api.Trial{}, err
+		return trialapi.Trial{}, err
 	}
 	done, err := c.Env.CheckSlot(c.Context())
 	if err != nil {
-		return api.Trial{}, err
+		return trialapi.Trial{}, err
 	}
 	defer done()
-	var out api.Trial
+	var out trialapi.Trial
 	subject, name := "message", in.Body.Message
 	if in.Body.Service == "" {
 		out, err = h.Trials.Run(c.Context(), sources[0], in.Body.Message, in.Body.Live, c.Content())
@@ -40,17 +41,17 @@ func (h Handlers) tryPackage(c *endpoint.Call, in wire.Body[api.TrialRequest]) (
 		out, err = h.Trials.Call(c.Context(), sources[0], sample, in.Body.Live)
 	}
 	if build, ok := errors.AsType[*engine.BuildError](err); ok {
-		out.Outcome, out.Messages = api.TrialInvalid, deployplan.MessagesOf(build.Package, build.Messages)
+		out.Outcome, out.Messages = trialapi.TrialInvalid, deployplan.MessagesOf(build.Package, build.Messages)
 	} else if err != nil {
-		return api.Trial{}, err
+		return trialapi.Trial{}, err
 	}
 	c.Audit("undeployed code tried", subject, name, "live", in.Body.Live, "outcome", out.Outcome)
-	out.Operations, out.Log, out.Messages = append([]api.TrialOperation{}, out.Operations...), append([]string{}, out.Log...), append([]api.BuildMessage{}, out.Messages...)
+	out.Operations, out.Log, out.Messages = append([]trialapi.TrialOperation{}, out.Operations...), append([]string{}, out.Log...), append([]api.BuildMessage{}, out.Messages...)
 	return out, nil
 }
 
 // checkTrialInput requires either a message that the caller may read, or a service and its input.
-func checkTrialInput(c *endpoint.Call, in api.TrialRequest) error {
+func checkTrialInput(c *endpoint.Call, in trialapi.TrialRequest) error {
 	invalid := func(text string) error {
 		return endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "%s", text)
 	}

@@ -20,26 +20,26 @@ func checkFileSize(c *endpoint.Call) error {
 	return nil
 }
 
-func (h Handlers) importDictionary(c *endpoint.Call, in wire.NameAndBody[api.ImportDictionary]) (api.ImportedDictionary, error) {
+func (h Handlers) importDictionary(c *endpoint.Call, in wire.NameAndBody[stateapi.ImportDictionary]) (stateapi.ImportedDictionary, error) {
 	reason, err := c.Reason(in.Body.Reason)
 	if err != nil {
-		return api.ImportedDictionary{}, err
+		return stateapi.ImportedDictionary{}, err
 	}
 	table, notes, err := h.Dictionaries.ReadTable(in.Body)
 	if err != nil {
-		return api.ImportedDictionary{}, err
+		return stateapi.ImportedDictionary{}, err
 	}
 	snap, err := c.Env.Newest(c.Context())
 	if err != nil {
-		return api.ImportedDictionary{}, err
+		return stateapi.ImportedDictionary{}, err
 	}
 	name := odb.CleanName(in.Name)
 	now, change, err := changedTable(snap, name, table)
 	if err != nil {
-		return api.ImportedDictionary{}, err
+		return stateapi.ImportedDictionary{}, err
 	}
 	next := &odb.DictionarySpec{Table: table}
-	out := api.ImportedDictionary{Dictionary: name, Revision: snap.Revision(), Notes: append([]string{}, notes...), DryRun: in.Body.DryRun}
+	out := stateapi.ImportedDictionary{Dictionary: name, Revision: snap.Revision(), Notes: append([]string{}, notes...), DryRun: in.Body.DryRun}
 	out.Lines, out.Added, out.Removed = compareTables(now, next)
 	if in.Body.DryRun || now.Table == table {
 		return out, nil
@@ -111,6 +111,6 @@ func (h Handlers) exportDictionary(c *endpoint.Call, in stateapi.ExportDictionar
 	return wire.Raw{ContentType: types[in.Format], Body: text}, err
 }
 
-func (h Handlers) translate(_ *endpoint.Call, in stateapi.TranslateInput) (api.Translated, error) {
+func (h Handlers) translate(_ *endpoint.Call, in stateapi.TranslateInput) (stateapi.Translated, error) {
 	return h.Dictionaries.Translate(odb.CleanName(in.Name), in.From, in.To, in.Code)
 }

@@ -4,7 +4,6 @@ package stateadmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/runtime/state"
@@ -14,11 +13,11 @@ import (
 // KeyValues is the cluster's key/value store. Its errors are [*api.Problem] or [*odb.Error].
 type KeyValues interface {
 	// List returns entries in key order, without their values.
-	List(ctx context.Context, prefix, after string, limit int) (api.KeyValues, error)
+	List(ctx context.Context, prefix, after string, limit int) (stateapi.KeyValues, error)
 	// Show returns an entry with its value, or NotFound.
-	Show(ctx context.Context, key string) (api.KeyValue, error)
+	Show(ctx context.Context, key string) (stateapi.KeyValue, error)
 	// Put stores a value. It returns Conflict if the request's condition is not met.
-	Put(ctx context.Context, key string, in api.SetKeyValue) (api.KeyValue, error)
+	Put(ctx context.Context, key string, in stateapi.SetKeyValue) (stateapi.KeyValue, error)
 	// Remove deletes an entry of any type, or returns NotFound.
 	Remove(ctx context.Context, key string) error
 }
@@ -37,7 +36,7 @@ func (h Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(stateapi.ShowKeyValue, h.showKeyValue),
 		endpoint.Handle(stateapi.PutKeyValue, h.putKeyValue),
 		endpoint.Handle(stateapi.DeleteKeyValue, h.deleteKeyValue),
-		endpoint.Handle(stateapi.ImportDictionary, h.importDictionary).Before(checkFileSize),
+		endpoint.Handle(stateapi.ImportDictionaryOp, h.importDictionary).Before(checkFileSize),
 		endpoint.Handle(stateapi.ExportDictionary, h.exportDictionary),
 		endpoint.Handle(stateapi.Translate, h.translate),
 	}

@@ -16,8 +16,8 @@ import (
 
 // Runs reads the runs of workflows.
 type Runs interface {
-	List(ctx context.Context, q workflowapi.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error)
-	Show(ctx context.Context, workflow, id string, p content.Permission) (api.WorkflowRunDetail, error)
+	List(ctx context.Context, q workflowapi.ListWorkflowRunsInput) (api.List[workflowapi.WorkflowRun], error)
+	Show(ctx context.Context, workflow, id string, p content.Permission) (workflowapi.WorkflowRunDetail, error)
 }
 
 // Steps implements [outcomes.Steps], for the records that the operations inside a step leave.

@@ -5,11 +5,12 @@ import (
 	"testing"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/outcomes/outcomestest"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -19,11 +20,11 @@ type fixedRun struct {
 	err   error
 }
 
-func (f fixedRun) Show(_ context.Context, workflow, id string, _ content.Permission) (api.WorkflowRunDetail, error) {
+func (f fixedRun) Show(_ context.Context, workflow, id string, _ content.Permission) (workflowapi.WorkflowRunDetail, error) {
 	if workflow != "w" || id != "a/1" {
 		f.err = odb.Errorf(odb.NotFound, "", "", "no run")
 	}
-	return api.WorkflowRunDetail{WorkflowRun: api.WorkflowRun{State: f.state}}, f.err
+	return workflowapi.WorkflowRunDetail{WorkflowRun: workflowapi.WorkflowRun{State: f.state}}, f.err
 }
 
 // emptyLog has no failed messages.
@@ -33,8 +34,8 @@ func (emptyLog) FailedFiles(context.Context) func(string, string) bool {
 	return func(string, string) bool { return false }
 }
 
-func (emptyLog) List(context.Context, api.MessageQuery, content.Permission) (api.Messages, error) {
-	return api.Messages{}, nil
+func (emptyLog) List(context.Context, messageapi.MessageQuery, content.Permission) (messageapi.Messages, error) {
+	return messageapi.Messages{}, nil
 }
 
 func TestResultIsRetainedWhileItsRunIsOpen(t *testing.T) {

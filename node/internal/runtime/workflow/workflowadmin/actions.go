@@ -14,15 +14,15 @@ import (
 )
 
 // actionRoute returns the route of an operation that applies an action to runs.
-func (h Handlers) actionRoute(op wire.Op[wire.Body[api.WorkflowAction], api.List[api.WorkflowOutcome]], action string) endpoint.Route {
-	return endpoint.Handle(op, func(c *endpoint.Call, in wire.Body[api.WorkflowAction]) (api.List[api.WorkflowOutcome], error) {
+func (h Handlers) actionRoute(op wire.Op[wire.Body[workflowapi.WorkflowAction], api.List[workflowapi.WorkflowOutcome]], action string) endpoint.Route {
+	return endpoint.Handle(op, func(c *endpoint.Call, in wire.Body[workflowapi.WorkflowAction]) (api.List[workflowapi.WorkflowOutcome], error) {
 		out, err := h.ChangeRuns(c, action, in.Body)
-		return api.List[api.WorkflowOutcome]{Items: out}, err
+		return api.List[workflowapi.WorkflowOutcome]{Items: out}, err
 	})
 }
 
 // ChangeRuns applies an action in the name of the caller's account.
-func (h Handlers) ChangeRuns(c *endpoint.Call, action string, in api.WorkflowAction) ([]api.WorkflowOutcome, error) {
+func (h Handlers) ChangeRuns(c *endpoint.Call, action string, in workflowapi.WorkflowAction) ([]workflowapi.WorkflowOutcome, error) {
 	var names []string
 	for _, r := range in.Runs {
 		names = append(names, h.runName(r.Workflow, r.ID))
@@ -44,13 +44,13 @@ func (h Handlers) ChangeRuns(c *endpoint.Call, action string, in api.WorkflowAct
 
 // auditRuns writes one entry for each run that has or may have changed; the last is the call's own.
 // Data, results and reasons are content, and are omitted.
-func (h Handlers) auditRuns(c *endpoint.Call, action string, in api.WorkflowAction, all []api.WorkflowOutcome) {
+func (h Handlers) auditRuns(c *endpoint.Call, action string, in workflowapi.WorkflowAction, all []workflowapi.WorkflowOutcome) {
 	what := map[string]string{
-		api.RunSignal: "signal sent", api.RunRetry: "run retried", api.RunSettle: "recorded that the step happened",
-		api.RunCancel: "run canceled", api.RunResume: "run resumed", api.RunMigrate: "run migrated",
+		workflowapi.RunSignal: "signal sent", workflowapi.RunRetry: "run retried", workflowapi.RunSettle: "recorded that the step happened",
+		workflowapi.RunCancel: "run canceled", workflowapi.RunResume: "run resumed", workflowapi.RunMigrate: "run migrated",
 		workflowapi.Rerun: "run started again", workflowapi.Close: "run closed", workflowapi.Extend: "deadline extended",
 	}[action]
-	if action == api.RunSettle && in.Fail != "" {
+	if action == workflowapi.RunSettle && in.Fail != "" {
 		what = "recorded that the step did not happen"
 	}
 	until := ""
@@ -58,7 +58,7 @@ func (h Handlers) auditRuns(c *endpoint.Call, action string, in api.WorkflowActi
 		until = in.Until.UTC().Format(time.RFC3339)
 	}
 	c.Notes.Detail = "no run changed"
-	changed := slices.DeleteFunc(slices.Clone(all), func(o api.WorkflowOutcome) bool { return !o.Changed && o.Code != api.CodeUnavailable })
+	changed := slices.DeleteFunc(slices.Clone(all), func(o workflowapi.WorkflowOutcome) bool { return !o.Changed && o.Code != api.CodeUnavailable })
 	var writes sync.WaitGroup // concurrent entries share a transaction
 	for i, o := range changed {
 		c.About("workflow", h.runName(o.Workflow, o.ID))

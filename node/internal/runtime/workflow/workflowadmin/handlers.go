@@ -12,10 +12,10 @@ import (
 
 // Runner reads and changes the runs of workflows. Its results are not redacted.
 type Runner interface {
-	Workflows(ctx context.Context) ([]api.Workflow, error)
-	List(ctx context.Context, q workflowapi.ListWorkflowRunsInput) (api.List[api.WorkflowRun], error)
-	Show(ctx context.Context, workflow, id string, p content.Permission) (api.WorkflowRunDetail, error)
-	Act(ctx context.Context, action, account string, in api.WorkflowAction) ([]api.WorkflowOutcome, error)
+	Workflows(ctx context.Context) ([]workflowapi.Workflow, error)
+	List(ctx context.Context, q workflowapi.ListWorkflowRunsInput) (api.List[workflowapi.WorkflowRun], error)
+	Show(ctx context.Context, workflow, id string, p content.Permission) (workflowapi.WorkflowRunDetail, error)
+	Act(ctx context.Context, action, account string, in workflowapi.WorkflowAction) ([]workflowapi.WorkflowOutcome, error)
 }
 
 // Handlers has what the operations need.
@@ -23,7 +23,7 @@ type Handlers struct {
 	Env    *endpoint.Env
 	Runner Runner
 	// RedactRun applies the message log's rules to a run.
-	RedactRun func(run *api.WorkflowRunDetail, p content.Permission)
+	RedactRun func(run *workflowapi.WorkflowRunDetail, p content.Permission)
 }
 
 // Routes returns the operations with their handlers.
@@ -32,12 +32,12 @@ func (h Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(workflowapi.ListWorkflows, h.listWorkflows),
 		endpoint.Handle(workflowapi.ListWorkflowRuns, h.listWorkflowRuns),
 		endpoint.Handle(workflowapi.ShowWorkflowRun, h.showWorkflowRun),
-		h.actionRoute(workflowapi.SignalWorkflowRuns, api.RunSignal),
-		h.actionRoute(workflowapi.RetryWorkflowRuns, api.RunRetry),
-		h.actionRoute(workflowapi.SettleWorkflowRuns, api.RunSettle),
-		h.actionRoute(workflowapi.CancelWorkflowRuns, api.RunCancel),
-		h.actionRoute(workflowapi.ResumeWorkflowRuns, api.RunResume),
-		h.actionRoute(workflowapi.MigrateWorkflowRuns, api.RunMigrate),
+		h.actionRoute(workflowapi.SignalWorkflowRuns, workflowapi.RunSignal),
+		h.actionRoute(workflowapi.RetryWorkflowRuns, workflowapi.RunRetry),
+		h.actionRoute(workflowapi.SettleWorkflowRuns, workflowapi.RunSettle),
+		h.actionRoute(workflowapi.CancelWorkflowRuns, workflowapi.RunCancel),
+		h.actionRoute(workflowapi.ResumeWorkflowRuns, workflowapi.RunResume),
+		h.actionRoute(workflowapi.MigrateWorkflowRuns, workflowapi.RunMigrate),
 		h.actionRoute(workflowapi.RerunWorkflowRuns, workflowapi.Rerun),
 		h.actionRoute(workflowapi.CloseWorkflowRuns, workflowapi.Close),
 		h.actionRoute(workflowapi.ExtendWorkflowRuns, workflowapi.Extend),

@@ -6,9 +6,9 @@ import (
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 )
 
@@ -29,18 +29,18 @@ func (h Handlers) check(c *endpoint.Call, _ wire.None) (odb.CheckReport, error) 
 
 // copyODB streams one line per step, starting with the first copied row. An earlier failure is an
 // ordinary error response.
-func (h Handlers) copyODB(c *endpoint.Call, in wire.Body[api.CopyODB]) (wire.Raw, error) {
+func (h Handlers) copyODB(c *endpoint.Call, in wire.Body[placementapi.CopyODB]) (wire.Raw, error) {
 	lines := json.NewEncoder(c.Writer)
 	lines.SetEscapeHTML(false)
 	rc := http.NewResponseController(c.Writer)
-	say := func(step api.CopyStep) {
+	say := func(step placementapi.CopyStep) {
 		if c.BeginStream() {
 			c.Writer.WriteHeader(http.StatusOK)
 		}
 		_ = lines.Encode(step) // a client that disconnects cancels the context
 		_ = rc.Flush()
 	}
-	done, err := h.ODB.CopyODB(c.Context(), in.Body.To, c.Caller.Account, func(step api.CopyStep) {
+	done, err := h.ODB.CopyODB(c.Context(), in.Body.To, c.Caller.Account, func(step placementapi.CopyStep) {
 		if step.Phase != "freeze" {
 			say(step)
 		}
@@ -49,23 +49,23 @@ func (h Handlers) copyODB(c *endpoint.Call, in wire.Body[api.CopyODB]) (wire.Raw
 		if c.Streaming {
 			p := c.Server.Problem(err)
 			p.CID = c.CID()
-			say(api.CopyStep{Problem: p})
+			say(placementapi.CopyStep{Problem: p})
 		}
 		return wire.Raw{}, err
 	}
 	c.Audit("ODB copied", "to", done.To, "of_revision", done.Revision, "rows", done.Rows, "frozen_ms", done.FrozenMS)
-	say(api.CopyStep{Done: &done})
+	say(placementapi.CopyStep{Done: &done})
 	return wire.Raw{}, nil
 }
 
-func (h Handlers) accept(c *endpoint.Call, _ wire.None) (api.AcceptedODB, error) {
+func (h Handlers) accept(c *endpoint.Call, _ wire.None) (placementapi.AcceptedODB, error) {
 	was := c.Env.Running().Revision()
 	ctx, cancel := context.WithTimeout(c.Context(), acceptTimeout)
 	defer cancel()
 	revision, lost, err := h.Accept(ctx)
 	if err != nil {
-		return api.AcceptedODB{}, err
+		return placementapi.AcceptedODB{}, err
 	}
 	c.Audit("ODB accepted", "revision", revision, "was", was, "lost_accounts", lost)
-	return api.AcceptedODB{Revision: revision, Was: was, LostAccounts: lost}, nil
+	return placementapi.AcceptedODB{Revision: revision, Was: was, LostAccounts: lost}, nil
 }

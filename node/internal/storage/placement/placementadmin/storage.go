@@ -1,10 +1,10 @@
 package placementadmin
 
 import (
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/storage/retention"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/odb"
 )
 
@@ -20,7 +20,7 @@ func (h Handlers) showStorage(c *endpoint.Call, _ wire.None) (odb.Storage, error
 	return c.Env.Store.Storage(c.Context(), keep, h.oldestRevision(c))
 }
 
-func setRetention(c *endpoint.Call, in wire.Body[api.RetentionChange]) (odb.Retention, error) {
+func setRetention(c *endpoint.Call, in wire.Body[placementapi.RetentionChange]) (odb.Retention, error) {
 	keep, err := odb.ReadRetention(c.Context(), c.Env.Store)
 	if err != nil {
 		return odb.Retention{}, err

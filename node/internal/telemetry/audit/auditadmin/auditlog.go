@@ -64,30 +64,30 @@ func listAudit(c *endpoint.Call, in auditapi.ListAuditInput) (api.List[odb.Audit
 
 // auditChain returns entries, oldest first. It reads the head after them, so on the last page
 // the head shows whether entries are missing at the end.
-func auditChain(c *endpoint.Call, in auditapi.ChainInput) (api.AuditPage, error) {
+func auditChain(c *endpoint.Call, in auditapi.ChainInput) (auditapi.AuditPage, error) {
 	entries, err := c.Env.Store.ReadAudit(c.Context(), in.After, int(in.Limit))
 	if err != nil {
-		return api.AuditPage{}, err
+		return auditapi.AuditPage{}, err
 	}
 	if entries == nil {
 		entries = []odb.AuditEntry{}
 	}
 	head, err := c.Env.Store.AuditHead(c.Context())
 	if err != nil {
-		return api.AuditPage{}, err
+		return auditapi.AuditPage{}, err
 	}
 	_, start, err := c.Env.Store.LogStarts(c.Context())
-	return api.AuditPage{Entries: entries, Head: head, Start: begins(start)}, err
+	return auditapi.AuditPage{Entries: entries, Head: head, Start: begins(start)}, err
 }
 
 // auditRevisions returns revisions, oldest first, and the number of the newest one, which it
 // reads after them.
-func auditRevisions(c *endpoint.Call, in auditapi.ChainInput) (api.RevisionPage, error) {
+func auditRevisions(c *endpoint.Call, in auditapi.ChainInput) (auditapi.RevisionPage, error) {
 	revisions, err := c.Env.Store.History(c.Context(), odb.HistoryQuery{After: in.After, Limit: int(in.Limit), Oldest: true})
 	if err != nil {
-		return api.RevisionPage{}, err
+		return auditapi.RevisionPage{}, err
 	}
-	out := api.RevisionPage{Revisions: []api.ChainedRevision{}}
+	out := auditapi.RevisionPage{Revisions: []auditapi.ChainedRevision{}}
 	size := 0
 	for _, r := range revisions {
 		for _, e := range r.Changes {
@@ -96,11 +96,11 @@ func auditRevisions(c *endpoint.Call, in auditapi.ChainInput) (api.RevisionPage,
 		if size > pageBytes && len(out.Revisions) > 0 {
 			break
 		}
-		out.Revisions = append(out.Revisions, api.NewChainedRevision(r))
+		out.Revisions = append(out.Revisions, auditapi.NewChainedRevision(r))
 	}
 	start, _, err := c.Env.Store.LogStarts(c.Context())
 	if err != nil {
-		return api.RevisionPage{}, err
+		return auditapi.RevisionPage{}, err
 	}
 	out.Start = begins(start)
 	out.Newest, err = c.Env.Store.Revision(c.Context())

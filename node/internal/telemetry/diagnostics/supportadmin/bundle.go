@@ -8,12 +8,16 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/logapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/node/wire/supportapi"
 	"signalbox.internal/odb"
 )
 
@@ -26,15 +30,15 @@ const (
 
 // bundled is a part of the support bundle: a file, or one of each node.
 type bundled struct {
-	api.SupportPart
+	supportapi.SupportPart
 	file  func(*endpoint.Call) ([]byte, error)
 	nodes string // what each node is asked for
 }
 
 // bundle lists the parts of the support bundle.
 func (h Handlers) bundle() []bundled {
-	part := func(name, files, help string) api.SupportPart {
-		return api.SupportPart{Name: name, Files: files, Help: help}
+	part := func(name, files, help string) supportapi.SupportPart {
+		return supportapi.SupportPart{Name: name, Files: files, Help: help}
 	}
 	return []bundled{
 		{part("status", "status.json", "cluster summary: versions, nodes, warnings and addresses"), asJSON(h.Status.Status), ""},
@@ -105,12 +109,12 @@ func (h Handlers) zipped(c *endpoint.Call, parts []bundled) ([]byte, error) {
 	return out.Bytes(), err
 }
 
-func (h Handlers) bundledNodes(c *endpoint.Call, _ wire.None) ([]api.NodeDetail, error) {
-	var out []api.NodeDetail
+func (h Handlers) bundledNodes(c *endpoint.Call, _ wire.None) ([]nodeapi.NodeDetail, error) {
+	var out []nodeapi.NodeDetail
 	for _, n := range h.Cluster.Nodes(c.Context()) {
 		d, err := h.Cluster.Node(c.Context(), n.Name)
 		if err != nil {
-			d = api.NodeDetail{Node: n, Error: err.Error()}
+			d = nodeapi.NodeDetail{Node: n, Error: err.Error()}
 		}
 		out = append(out, d)
 	}
@@ -121,17 +125,17 @@ func bundledDefinitions(c *endpoint.Call) ([]byte, error) {
 	return odb.FormatDocuments(slices.Collect(c.Env.Running().All()))
 }
 
-func bundledRevisions(c *endpoint.Call, _ wire.None) ([]api.Revision, error) {
+func bundledRevisions(c *endpoint.Call, _ wire.None) ([]revisionapi.Revision, error) {
 	revisions, err := c.Env.Store.History(c.Context(), odb.HistoryQuery{Limit: bundledChanges})
-	out := make([]api.Revision, len(revisions))
+	out := make([]revisionapi.Revision, len(revisions))
 	for i, r := range revisions {
 		out[i] = changeset.RevisionOf(r, false, nil)
 	}
 	return out, err
 }
 
-func (h Handlers) bundledMessages(c *endpoint.Call, _ wire.None) (api.Messages, error) {
-	page, err := h.Messages.List(c.Context(), api.MessageQuery{Outcome: []string{"failed"}, Limit: bundledMessages}, content.Permission{})
+func (h Handlers) bundledMessages(c *endpoint.Call, _ wire.None) (messageapi.Messages, error) {
+	page, err := h.Messages.List(c.Context(), messageapi.MessageQuery{Outcome: []string{"failed"}, Limit: bundledMessages}, content.Permission{})
 	for i := range page.Items {
 		page.Items[i].Keys = nil // they come from the content, and a bundle leaves the organization
 	}
@@ -140,8 +144,8 @@ func (h Handlers) bundledMessages(c *endpoint.Call, _ wire.None) (api.Messages, 
 
 // bundledLogs writes one JSON object a line, the oldest first.
 func (h Handlers) bundledLogs(c *endpoint.Call) ([]byte, error) {
-	var pages [][]api.LogLine
-	for n, q := 0, (api.LogQuery{Limit: 5000}); n < bundledLines; {
+	var pages [][]logapi.LogLine
+	for n, q := 0, (logapi.LogQuery{Limit: 5000}); n < bundledLines; {
 		page, err := h.Logs.Lines(c.Context(), q)
 		if err != nil {
 			return nil, err

@@ -14,6 +14,8 @@ import (
 	"signalbox.internal/node/internal/ops/clusterview/statusadmin"
 	"signalbox.internal/node/internal/telemetry/logstore/logadmin"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/node/wire/supportapi"
 )
 
@@ -26,20 +28,20 @@ const (
 // Diagnosis inspects the nodes' processes.
 type Diagnosis interface {
 	// CollectReports requests one report from all nodes: system, metrics or goroutines.
-	CollectReports(ctx context.Context, what string) []api.NodeText
+	CollectReports(ctx context.Context, what string) []supportapi.NodeText
 	// Profile returns a profile of a node. A CPU profile runs for d.
 	Profile(ctx context.Context, node, kind string, d time.Duration) ([]byte, error)
 }
 
 // Cluster lists the nodes and returns their own reports.
 type Cluster interface {
-	Nodes(ctx context.Context) []api.Node
-	Node(ctx context.Context, name string) (api.NodeDetail, error)
+	Nodes(ctx context.Context) []nodeapi.Node
+	Node(ctx context.Context, name string) (nodeapi.NodeDetail, error)
 }
 
 // Messages is the message log of all nodes.
 type Messages interface {
-	List(ctx context.Context, q api.MessageQuery, permission content.Permission) (api.Messages, error)
+	List(ctx context.Context, q messageapi.MessageQuery, permission content.Permission) (messageapi.Messages, error)
 }
 
 // Handlers has what the operations need.
@@ -50,7 +52,7 @@ type Handlers struct {
 	Logs      logadmin.Logs
 	Messages  Messages
 	// Settings returns the settings that a node was started with.
-	Settings func(ctx context.Context, node string) ([]api.NodeSetting, error)
+	Settings func(ctx context.Context, node string) ([]supportapi.NodeSetting, error)
 }
 
 // Routes returns the operations with their handlers.
@@ -63,13 +65,13 @@ func (h Handlers) Routes() []endpoint.Route {
 	}
 }
 
-func (h Handlers) listSettings(c *endpoint.Call, in wire.Name) (api.List[api.NodeSetting], error) {
+func (h Handlers) listSettings(c *endpoint.Call, in wire.Name) (api.List[supportapi.NodeSetting], error) {
 	settings, err := h.Settings(c.Context(), in.Name)
-	return api.List[api.NodeSetting]{Items: settings}, err
+	return api.List[supportapi.NodeSetting]{Items: settings}, err
 }
 
-func (h Handlers) listParts(*endpoint.Call, wire.None) (api.List[api.SupportPart], error) {
-	out := api.List[api.SupportPart]{}
+func (h Handlers) listParts(*endpoint.Call, wire.None) (api.List[supportapi.SupportPart], error) {
+	out := api.List[supportapi.SupportPart]{}
 	for _, p := range h.bundle() {
 		out.Items = append(out.Items, p.SupportPart)
 	}

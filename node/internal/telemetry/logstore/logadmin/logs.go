@@ -16,7 +16,7 @@ const maxLines = 5000
 // Logs reads the logs of all nodes.
 type Logs interface {
 	// Lines returns an Invalid error for a malformed cursor.
-	Lines(ctx context.Context, q api.LogQuery) (api.LogLines, error)
+	Lines(ctx context.Context, q logapi.LogQuery) (logapi.LogLines, error)
 }
 
 // Handlers has what the operations need.
@@ -31,13 +31,13 @@ func (h Handlers) Routes() []endpoint.Route {
 	}
 }
 
-func (h Handlers) lines(c *endpoint.Call, in logapi.Input) (api.LogLines, error) {
+func (h Handlers) lines(c *endpoint.Call, in logapi.Input) (logapi.LogLines, error) {
 	switch in.Level {
 	case "", "debug", "info", "warn", "error":
 	default:
-		return api.LogLines{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter level %.50q; expected debug, info, warn or error", in.Level)
+		return logapi.LogLines{}, endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "invalid query parameter level %.50q; expected debug, info, warn or error", in.Level)
 	}
-	return h.Logs.Lines(c.Context(), api.LogQuery{
+	return h.Logs.Lines(c.Context(), logapi.LogQuery{
 		Node:      in.Node,
 		CID:       in.CID,
 		Level:     in.Level,

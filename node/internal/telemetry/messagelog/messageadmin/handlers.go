@@ -4,28 +4,28 @@ package messageadmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/nodeapi"
 )
 
 // Messages is the message log of all nodes.
 type Messages interface {
 	// List returns one page, newest first. The search includes stored content only with permission.
-	List(ctx context.Context, q api.MessageQuery, permission content.Permission) (api.Messages, error)
+	List(ctx context.Context, q messageapi.MessageQuery, permission content.Permission) (messageapi.Messages, error)
 	// Timeline returns the messages with a business key, and their outgoing calls.
-	Timeline(ctx context.Context, key string) (api.Timeline, error)
+	Timeline(ctx context.Context, key string) (messageapi.Timeline, error)
 	// Content returns the stored content of a message.
-	Content(ctx context.Context, id string, permission content.Permission) (api.MessageContent, error)
+	Content(ctx context.Context, id string, permission content.Permission) (messageapi.MessageContent, error)
 	// Trace returns the messages and spans with a correlation ID, without requests and runs.
-	Trace(ctx context.Context, cid string) (api.Trace, error)
+	Trace(ctx context.Context, cid string) (messageapi.Trace, error)
 }
 
 // Cluster reports what the nodes' load balancers have recorded.
 type Cluster interface {
 	// Failed returns the latest failed requests with a correlation ID.
-	Failed(ctx context.Context, cid string) api.RequestRecords
+	Failed(ctx context.Context, cid string) nodeapi.RequestRecords
 }
 
 // Handlers has what the operations need.
@@ -39,7 +39,7 @@ func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
 		endpoint.Handle(messageapi.ListMessages, h.listMessages),
 		endpoint.Handle(messageapi.MessageTimeline, h.messageTimeline),
-		endpoint.Handle(messageapi.MessageContent, h.messageContent),
-		endpoint.Handle(messageapi.Trace, h.trace),
+		endpoint.Handle(messageapi.GetMessageContent, h.messageContent),
+		endpoint.Handle(messageapi.GetTrace, h.trace),
 	}
 }

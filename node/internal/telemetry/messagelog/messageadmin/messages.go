@@ -24,57 +24,38 @@ func CheckOutcomes(outcomes []string) error {
 	return nil
 }
 
-func (h Handlers) listMessages(c *endpoint.Call, in messageapi.ListMessagesInput) (api.Messages, error) {
+func (h Handlers) listMessages(c *endpoint.Call, in messageapi.MessageQuery) (messageapi.Messages, error) {
 	if err := CheckOutcomes(in.Outcome); err != nil {
-		return api.Messages{}, err
+		return messageapi.Messages{}, err
 	}
-	q := api.MessageQuery{
-		CID:        in.CID,
-		Node:       in.Node,
-		Channel:    in.Channel,
-		Job:        in.Job,
-		Transport:  in.Transport,
-		Service:    in.Service,
-		Invoked:    in.Invoked,
-		Outgoing:   in.Outgoing,
-		Outcome:    in.Outcome,
-		Unresolved: in.Unresolved,
-		Cause:      in.Cause,
-		From:       in.From,
-		To:         in.To,
-		Search:     in.Search,
-		Key:        in.Key,
-		Limit:      int(in.Limit),
-		After:      in.After,
-	}
-	return h.Messages.List(c.Context(), q, SearchPermission(c, &q))
+	return h.Messages.List(c.Context(), in, SearchPermission(c, &in))
 }
 
-func (h Handlers) messageTimeline(c *endpoint.Call, in messageapi.MessageTimelineInput) (api.Timeline, error) {
+func (h Handlers) messageTimeline(c *endpoint.Call, in messageapi.MessageTimelineInput) (messageapi.Timeline, error) {
 	timeline, err := h.Messages.Timeline(c.Context(), in.Key)
 	restrictTargets(c, timeline.Calls)
 	return timeline, err
 }
 
-func (h Handlers) messageContent(c *endpoint.Call, in wire.ID) (api.MessageContent, error) {
+func (h Handlers) messageContent(c *endpoint.Call, in wire.ID) (messageapi.MessageContent, error) {
 	if err := c.MayReadContent(); err != nil {
-		return api.MessageContent{}, err
+		return messageapi.MessageContent{}, err
 	}
 	return h.Messages.Content(c.Context(), in.ID, c.Content())
 }
 
 // trace brings together what the nodes noted, what only their balancers know, and the runs
 // of jobs.
-func (h Handlers) trace(c *endpoint.Call, in messageapi.TraceInput) (api.Trace, error) {
+func (h Handlers) trace(c *endpoint.Call, in messageapi.TraceInput) (messageapi.Trace, error) {
 	t, err := h.Messages.Trace(c.Context(), in.CID)
 	if err != nil {
-		return api.Trace{}, err
+		return messageapi.Trace{}, err
 	}
 	restrictTargets(c, t.Spans)
 	t.Requests = h.Cluster.Failed(c.Context(), in.CID).Items
 	runs, err := odb.RunsWithCID(c.Context(), c.Env.Store, in.CID)
 	if err != nil && odb.KindOf(err) != odb.Unavailable { // then the rest is worth to be told
-		return api.Trace{}, err
+		return messageapi.Trace{}, err
 	}
 	for _, r := range runs {
 		t.Runs = append(t.Runs, jobadmin.RunOf(r))
@@ -84,7 +65,7 @@ func (h Handlers) trace(c *endpoint.Call, in messageapi.TraceInput) (api.Trace, 
 
 // SearchPermission returns the caller's permission. If q, which may be nil, then searches content, it notes that
 // for the audit log.
-func SearchPermission(c *endpoint.Call, q *api.MessageQuery) content.Permission {
+func SearchPermission(c *endpoint.Call, q *messageapi.MessageQuery) content.Permission {
 	permission := c.Content()
 	c.Notes.Searched = permission.Granted() && q != nil && q.Search != ""
 	return permission

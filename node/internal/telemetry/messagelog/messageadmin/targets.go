@@ -3,13 +3,13 @@ package messageadmin
 import (
 	"strings"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // restrictTargets removes the values of messages and responses from the targets of spans, unless the caller may
 // read content. Otherwise the read is audited.
-func restrictTargets(c *endpoint.Call, spans []api.Span) {
+func restrictTargets(c *endpoint.Call, spans []messageapi.Span) {
 	granted := c.Content().Granted()
 	for i, s := range spans {
 		switch public := targetWithoutValues(s); {
@@ -23,7 +23,7 @@ func restrictTargets(c *endpoint.Call, spans []api.Span) {
 }
 
 // targetWithoutValues returns as much of a target as cannot have come from a message or a response.
-func targetWithoutValues(s api.Span) string {
+func targetWithoutValues(s messageapi.Span) string {
 	switch protocol, _, _ := strings.Cut(s.Operation, "."); {
 	case s.Template != "":
 		return s.Template

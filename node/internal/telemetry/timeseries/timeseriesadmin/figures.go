@@ -4,7 +4,6 @@ package timeseriesadmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/timeseriesapi"
@@ -13,25 +12,25 @@ import (
 // Handlers has what the operations need.
 type Handlers struct {
 	// Figures returns the statistics of a period, aggregated across all nodes.
-	Figures func(ctx context.Context, q api.FiguresQuery) (api.FiguresRange, error)
+	Figures func(ctx context.Context, q timeseriesapi.FiguresQuery) (timeseriesapi.FiguresRange, error)
 }
 
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(timeseriesapi.Figures, h.figures),
+		endpoint.Handle(timeseriesapi.GetFigures, h.figures),
 		endpoint.Handle(timeseriesapi.FiguresTable, h.table),
 	}
 }
 
-func (h Handlers) figures(c *endpoint.Call, in timeseriesapi.Input) (api.FiguresRange, error) {
+func (h Handlers) figures(c *endpoint.Call, in timeseriesapi.Input) (timeseriesapi.FiguresRange, error) {
 	q, err := queryOf(in, c.Env.Now())
 	if err != nil {
-		return api.FiguresRange{}, err
+		return timeseriesapi.FiguresRange{}, err
 	}
 	out, err := h.Figures(c.Context(), q)
 	if out.Items == nil {
-		out.Items = []api.RangeFigures{}
+		out.Items = []timeseriesapi.RangeFigures{}
 	}
 	return out, err
 }

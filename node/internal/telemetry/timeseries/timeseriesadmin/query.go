@@ -17,7 +17,7 @@ import (
 const maxPoints = 1000
 
 // queryOf validates an input and fills in its defaults.
-func queryOf(in timeseriesapi.Input, now time.Time) (api.FiguresQuery, error) {
+func queryOf(in timeseriesapi.Input, now time.Time) (timeseriesapi.FiguresQuery, error) {
 	err := cmp.Or(
 		checkChoice("scope", in.Scope, "service", "channel", "outgoing", "node"),
 		checkChoice("compare", in.Compare, "before", "day", "week", "year"),
@@ -26,9 +26,9 @@ func queryOf(in timeseriesapi.Input, now time.Time) (api.FiguresQuery, error) {
 		checkMaximum("limit", in.Limit, math.MaxInt32),
 	)
 	if err != nil {
-		return api.FiguresQuery{}, err
+		return timeseriesapi.FiguresQuery{}, err
 	}
-	q := api.FiguresQuery{
+	q := timeseriesapi.FiguresQuery{
 		Scope:   cmp.Or(in.Scope, "service"),
 		Name:    in.Name,
 		From:    in.From,

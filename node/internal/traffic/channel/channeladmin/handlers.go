@@ -4,7 +4,7 @@ package channeladmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
@@ -12,17 +12,18 @@ import (
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/messageapi"
 )
 
 // Channels reports on the channels of all nodes.
 type Channels interface {
-	Files(ctx context.Context, q connector.FileQuery) api.ChannelFiles
-	LastMessages(ctx context.Context) api.LastMessages
+	Files(ctx context.Context, q connector.FileQuery) base.ChannelFiles
+	LastMessages(ctx context.Context) channelapi.LastMessages
 }
 
 // Messages is the message log of all nodes.
 type Messages interface {
-	List(ctx context.Context, q api.MessageQuery, permission content.Permission) (api.Messages, error)
+	List(ctx context.Context, q messageapi.MessageQuery, permission content.Permission) (messageapi.Messages, error)
 }
 
 // Services lists the services that this node runs.
@@ -38,7 +39,7 @@ type Handlers struct {
 	Services  Services
 	Positions Positions
 	Features  func() feature.Gate
-	Consumers func(ctx context.Context) api.Consumers // the state of the channels that consume messages
+	Consumers func(ctx context.Context) channelapi.Consumers // the state of the channels that consume messages
 }
 
 // Routes returns the operations with their handlers.
@@ -49,14 +50,14 @@ func (h Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(channelapi.ResumeConsumer, h.resumeConsumer),
 		endpoint.Handle(channelapi.ListChannelFiles, h.listChannelFiles),
 		endpoint.Handle(channelapi.ListTools, h.listTools),
-		endpoint.Handle(channelapi.LastMessages, h.lastMessages),
+		endpoint.Handle(channelapi.GetLastMessages, h.lastMessages),
 	}
 }
 
-func (h Handlers) listConsumers(c *endpoint.Call, _ wire.None) (api.Consumers, error) {
+func (h Handlers) listConsumers(c *endpoint.Call, _ wire.None) (channelapi.Consumers, error) {
 	return h.Consumers(c.Context()), nil
 }
 
-func (h Handlers) lastMessages(c *endpoint.Call, _ wire.None) (api.LastMessages, error) {
+func (h Handlers) lastMessages(c *endpoint.Call, _ wire.None) (channelapi.LastMessages, error) {
 	return h.Channels.LastMessages(c.Context()), nil
 }

@@ -4,7 +4,6 @@ package failureadmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire/messageapi"
@@ -13,11 +12,11 @@ import (
 // Failures acts on the failed messages of all nodes; *failures.Manager implements it.
 type Failures interface {
 	// Groups returns the unresolved messages grouped by cause.
-	Groups(ctx context.Context, q api.FailureGroupQuery) (api.FailureGroups, error)
+	Groups(ctx context.Context, q messageapi.FailureGroupQuery) (messageapi.FailureGroups, error)
 	// Resend resends messages on behalf of an account.
-	Resend(ctx context.Context, in api.Resend, account string, permission content.Permission) (api.ResentMessages, error)
+	Resend(ctx context.Context, in messageapi.Resend, account string, permission content.Permission) (messageapi.ResentMessages, error)
 	// Discard resolves failed messages on behalf of an account without processing them.
-	Discard(ctx context.Context, in api.Discard, account string, permission content.Permission) (api.DiscardedMessages, error)
+	Discard(ctx context.Context, in messageapi.Discard, account string, permission content.Permission) (messageapi.DiscardedMessages, error)
 }
 
 // Handlers has what the operations need.

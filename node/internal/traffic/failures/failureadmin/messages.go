@@ -11,14 +11,14 @@ import (
 	"signalbox.internal/node/wire/messageapi"
 )
 
-func (h Handlers) listFailureGroups(c *endpoint.Call, in messageapi.ListFailureGroupsInput) (api.FailureGroups, error) {
-	return h.Failures.Groups(c.Context(), api.FailureGroupQuery{Service: in.Service, Cause: in.Cause})
+func (h Handlers) listFailureGroups(c *endpoint.Call, in messageapi.FailureGroupQuery) (messageapi.FailureGroups, error) {
+	return h.Failures.Groups(c.Context(), in)
 }
 
-func (h Handlers) resendMessages(c *endpoint.Call, in wire.Body[api.Resend]) (api.ResentMessages, error) {
+func (h Handlers) resendMessages(c *endpoint.Call, in wire.Body[messageapi.Resend]) (messageapi.ResentMessages, error) {
 	if in.Body.Query != nil {
 		if err := messageadmin.CheckOutcomes(in.Body.Query.Outcome); err != nil {
-			return api.ResentMessages{}, err
+			return messageapi.ResentMessages{}, err
 		}
 	}
 	if in.Body.Edit || in.Body.Input != nil {
@@ -26,7 +26,7 @@ func (h Handlers) resendMessages(c *endpoint.Call, in wire.Body[api.Resend]) (ap
 	}
 	out, err := h.Failures.Resend(c.Context(), in.Body, c.Caller.Account, messageadmin.SearchPermission(c, in.Body.Query))
 	if err != nil {
-		return api.ResentMessages{}, err
+		return messageapi.ResentMessages{}, err
 	}
 	var selected, sent []string
 	seen := map[string]bool{} // by cid, because several ids can name one message
@@ -46,10 +46,10 @@ func (h Handlers) resendMessages(c *endpoint.Call, in wire.Body[api.Resend]) (ap
 
 // correctMessage returns a message's editable input, or resends it with a corrected one. The audit entry has
 // neither content nor the service's error, which may quote it.
-func (h Handlers) correctMessage(c *endpoint.Call, in api.Resend) (api.ResentMessages, error) {
+func (h Handlers) correctMessage(c *endpoint.Call, in messageapi.Resend) (messageapi.ResentMessages, error) {
 	c.About("message", in.IDs[:min(len(in.IDs), 1)]...)
 	if err := c.MayReadContent(); err != nil {
-		return api.ResentMessages{}, err
+		return messageapi.ResentMessages{}, err
 	}
 	out, err := h.Failures.Resend(c.Context(), in, c.Caller.Account, messageadmin.SearchPermission(c, nil))
 	for _, r := range out.Items {
@@ -84,7 +84,7 @@ func auditMessages(c *endpoint.Call, what, verb string, affected, selected []str
 }
 
 // checkSelection validates the query of a discard, whose search looks into message content.
-func checkSelection(c *endpoint.Call, q *api.MessageQuery) error {
+func checkSelection(c *endpoint.Call, q *messageapi.MessageQuery) error {
 	if q.Limit < 0 || q.Limit > 1000 {
 		return endpoint.Reject(http.StatusBadRequest, api.CodeBadRequest, "limit %d is out of range; use 1 to 1000", q.Limit)
 	}
@@ -94,20 +94,20 @@ func checkSelection(c *endpoint.Call, q *api.MessageQuery) error {
 	return c.MayReadContent()
 }
 
-func (h Handlers) discardMessages(c *endpoint.Call, in wire.Body[api.Discard]) (api.DiscardedMessages, error) {
+func (h Handlers) discardMessages(c *endpoint.Call, in wire.Body[messageapi.Discard]) (messageapi.DiscardedMessages, error) {
 	if in.Body.Query != nil {
 		if err := checkSelection(c, in.Body.Query); err != nil {
-			return api.DiscardedMessages{}, err
+			return messageapi.DiscardedMessages{}, err
 		}
 	}
 	out, err := h.Failures.Discard(c.Context(), in.Body, c.Caller.Account, messageadmin.SearchPermission(c, in.Body.Query))
 	if err != nil {
-		return api.DiscardedMessages{}, err
+		return messageapi.DiscardedMessages{}, err
 	}
 	var selected, discarded []string
 	for _, d := range out.Items {
 		selected = append(selected, d.ID)
-		if d.Outcome == api.ResolvedByDiscard {
+		if d.Outcome == messageapi.ResolvedByDiscard {
 			discarded = append(discarded, d.ID)
 		}
 	}

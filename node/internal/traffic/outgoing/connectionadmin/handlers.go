@@ -4,7 +4,6 @@ package connectionadmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/wire/connectionapi"
@@ -14,16 +13,16 @@ import (
 // Tester tests outgoing connections. A remote system that fails is a result, not an error.
 type Tester interface {
 	// Test opens and pings a connection that need not be saved.
-	Test(ctx context.Context, name string, spec *odb.OutgoingSpec) api.ConnectionTest
+	Test(ctx context.Context, name string, spec *odb.OutgoingSpec) connectionapi.ConnectionTest
 	// Verify checks the server of a saved SQL connection.
-	Verify(ctx context.Context, name string) api.Verification
+	Verify(ctx context.Context, name string) connectionapi.Verification
 	// Target names a connection's remote system for the audit log.
 	Target(spec *odb.OutgoingSpec) string
 }
 
 // Pinger pings saved connections. An error means that there is no such connection.
 type Pinger interface {
-	Ping(ctx context.Context, name string) (api.Ping, error)
+	Ping(ctx context.Context, name string) (connectionapi.Ping, error)
 }
 
 // Handlers has what the operations need.
@@ -36,8 +35,8 @@ type Handlers struct {
 // Routes returns the operations with their handlers.
 func (h Handlers) Routes() []endpoint.Route {
 	return []endpoint.Route{
-		endpoint.Handle(connectionapi.Ping, h.ping),
-		endpoint.Handle(connectionapi.TestConnection, h.testConnection),
+		endpoint.Handle(connectionapi.PingOp, h.ping),
+		endpoint.Handle(connectionapi.TestConnectionOp, h.testConnection),
 		endpoint.Handle(connectionapi.VerifyConnection, h.verifyConnection),
 	}
 }

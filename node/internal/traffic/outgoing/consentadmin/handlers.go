@@ -6,6 +6,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
@@ -41,14 +42,14 @@ func (h Handlers) show(c *endpoint.Call, in wire.Name) (consentapi.Consent, erro
 	return consentOf(status), err
 }
 
-func (h Handlers) start(c *endpoint.Call, in wire.NameAndBody[consentapi.ConsentStart]) (api.OIDCFlow, error) {
+func (h Handlers) start(c *endpoint.Call, in wire.NameAndBody[consentapi.ConsentStart]) (base.OIDCFlow, error) {
 	signIn, err := h.signIn(c, in.Name)
 	if err != nil {
-		return api.OIDCFlow{}, err
+		return base.OIDCFlow{}, err
 	}
 	flow, err := h.Tokens.Start(signIn, in.Body.RedirectURI)
 	if err != nil {
-		return api.OIDCFlow{}, problemOf(err)
+		return base.OIDCFlow{}, problemOf(err)
 	}
 	c.Audit("sign-in at the OAuth 2 provider started", "redirect_uri", in.Body.RedirectURI)
 	return flow, nil

@@ -6,9 +6,11 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector/opcua"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/deviceapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/protocol"
 	"signalbox.internal/odb/textlimit"
@@ -25,7 +27,7 @@ func noteConnection(c *endpoint.Call) error {
 	return nil
 }
 
-func (h Handlers) browseConnection(c *endpoint.Call, in wire.NameAndBody[api.BrowseRequest]) (api.BrowseResult, error) {
+func (h Handlers) browseConnection(c *endpoint.Call, in wire.NameAndBody[base.BrowseRequest]) (base.BrowseResult, error) {
 	name := odb.CleanName(in.Name)
 	q := in.Body
 	var faults odb.Faults
@@ -37,7 +39,7 @@ func (h Handlers) browseConnection(c *endpoint.Call, in wire.NameAndBody[api.Bro
 		faults.Add("/offset", "must not be negative")
 	}
 	if err := faults.Err("browse", name); err != nil {
-		return api.BrowseResult{}, err
+		return base.BrowseResult{}, err
 	}
 	snap, err := c.Env.Newest(c.Context())
 	if err != nil {
@@ -46,37 +48,37 @@ func (h Handlers) browseConnection(c *endpoint.Call, in wire.NameAndBody[api.Bro
 	spec, found := odb.Find[*odb.OutgoingSpec](snap, "outgoing", name)
 	switch {
 	case !found:
-		return api.BrowseResult{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "outgoing %q not found", name)
+		return base.BrowseResult{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "outgoing %q not found", name)
 	case spec.Type != "opcua":
-		return api.BrowseResult{}, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "only OPC UA connections can be browsed, and %s has the type %s", name, spec.Type)
+		return base.BrowseResult{}, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "only OPC UA connections can be browsed, and %s has the type %s", name, spec.Type)
 	}
 	page, err := h.Browser.Browse(c.Context(), name, snap.Revision(), q)
 	if odb.KindOf(err) == odb.Unavailable { // the chosen node, not the ODB
-		return api.BrowseResult{}, endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable, "%v", err)
+		return base.BrowseResult{}, endpoint.Reject(http.StatusServiceUnavailable, api.CodeUnavailable, "%v", err)
 	}
 	if err != nil {
-		return api.BrowseResult{}, err
+		return base.BrowseResult{}, err
 	}
 	c.Audit("connection browsed", "target", h.Target(spec), "parent", textlimit.Bytes(q.Parent, 200), "from_node", page.Node, "ok", page.Error == "")
 	return page, nil
 }
 
-func (h Handlers) generateClientCertificate(c *endpoint.Call, in wire.Name) (api.ClientCertificate, error) {
+func (h Handlers) generateClientCertificate(c *endpoint.Call, in wire.Name) (deviceapi.ClientCertificate, error) {
 	name := odb.CleanName(in.Name)
 	if err := odb.CheckName(name); err != nil {
-		return api.ClientCertificate{}, odb.Faults{{Pointer: "/name", Message: err.Error()}}.Err("generate a certificate for", "outgoing")
+		return deviceapi.ClientCertificate{}, odb.Faults{{Pointer: "/name", Message: err.Error()}}.Err("generate a certificate for", "outgoing")
 	}
 	c.About("outgoing", name)
 	if _, declared := protocol.Find("opcua"); !declared {
-		return api.ClientCertificate{}, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "this node does not support OPC UA")
+		return deviceapi.ClientCertificate{}, endpoint.Reject(http.StatusBadRequest, api.CodeNotApplicable, "this node does not support OPC UA")
 	}
 	certificate, key, err := opcua.GenerateCertificate(name, c.Env.Now())
 	if err == nil {
 		key, err = opcua.SealKey(key, func(spec odb.Spec) error { return h.Sealer.Seal("outgoing", name, spec, nil) })
 	}
 	if err != nil {
-		return api.ClientCertificate{}, err
+		return deviceapi.ClientCertificate{}, err
 	}
 	reference, err := json.Marshal(key)
-	return api.ClientCertificate{Certificate: certificate, Key: reference}, err
+	return deviceapi.ClientCertificate{Certificate: certificate, Key: reference}, err
 }

@@ -4,7 +4,7 @@ package deviceadmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire/deviceapi"
 	"signalbox.internal/odb"
@@ -12,13 +12,13 @@ import (
 
 // Modbus reaches devices through a named node.
 type Modbus interface {
-	ReadRegisters(ctx context.Context, connection string, q api.RegisterQuery) (api.RegisterValues, error)
+	ReadRegisters(ctx context.Context, connection string, q deviceapi.RegisterQuery) (deviceapi.RegisterValues, error)
 	SerialPorts(ctx context.Context, node string) ([]string, error)
 }
 
 // Browser browses an OPC UA server from a node that has applied revision.
 type Browser interface {
-	Browse(ctx context.Context, connection string, revision int64, q api.BrowseRequest) (api.BrowseResult, error)
+	Browse(ctx context.Context, connection string, revision int64, q base.BrowseRequest) (base.BrowseResult, error)
 }
 
 // Sealer encrypts the plaintext secrets of a spec. current is the stored spec, or nil.

@@ -9,45 +9,46 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/registerlist"
 	"signalbox.internal/node/wire"
+	"signalbox.internal/node/wire/deviceapi"
 	"signalbox.internal/odb"
 )
 
 // maxLiveRegisters leaves room to decode each register in four more byte orders.
 const maxLiveRegisters = 200
 
-func (h Handlers) readRegisters(c *endpoint.Call, in wire.NameAndBody[api.RegisterQuery]) (api.RegisterValues, error) {
+func (h Handlers) readRegisters(c *endpoint.Call, in wire.NameAndBody[deviceapi.RegisterQuery]) (deviceapi.RegisterValues, error) {
 	q := in.Body
 	snap, err := c.Readable()
 	if err != nil {
-		return api.RegisterValues{}, err
+		return deviceapi.RegisterValues{}, err
 	}
 	name := odb.CleanName(in.Name)
 	spec, found := odb.Find[*odb.OutgoingSpec](snap, "outgoing", name)
 	switch {
 	case !found || spec.Type != "modbus":
-		return api.RegisterValues{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "there is no Modbus connection %q; list connections with signalbox connections", name)
+		return deviceapi.RegisterValues{}, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "there is no Modbus connection %q; list connections with signalbox connections", name)
 	case len(q.Registers) == 0 || len(q.Registers) > maxLiveRegisters:
-		return api.RegisterValues{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "read 1 to %d registers at a time, got %d", maxLiveRegisters, len(q.Registers))
+		return deviceapi.RegisterValues{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "read 1 to %d registers at a time, got %d", maxLiveRegisters, len(q.Registers))
 	case q.Unit < 0 || q.Unit > 255:
-		return api.RegisterValues{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "the unit ID must be from 1 to 255, or 0 for that of the connection, got %d", q.Unit)
+		return deviceapi.RegisterValues{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "the unit ID must be from 1 to 255, or 0 for that of the connection, got %d", q.Unit)
 	}
 	q.Node = cmp.Or(connector.NodeOf(spec), q.Node, c.Env.Node)
 	values, err := h.Modbus.ReadRegisters(c.Context(), name, q)
 	if err != nil {
-		return api.RegisterValues{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "cannot read registers on node %s: %v", q.Node, err)
+		return deviceapi.RegisterValues{}, endpoint.Reject(http.StatusConflict, api.CodeConflict, "cannot read registers on node %s: %v", q.Node, err)
 	}
 	return values, nil
 }
 
-func parseRegisterList(c *endpoint.Call, in wire.Body[api.RegisterImport]) (api.RegisterList, error) {
+func parseRegisterList(c *endpoint.Call, in wire.Body[deviceapi.RegisterImport]) (deviceapi.RegisterList, error) {
 	done, err := c.Env.CheckSlot(c.Context())
 	if err != nil {
-		return api.RegisterList{}, err
+		return deviceapi.RegisterList{}, err
 	}
 	defer done()
 	list, err := registerlist.Parse(in.Body)
 	if err != nil {
-		return api.RegisterList{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "cannot read the register list: %v", err)
+		return deviceapi.RegisterList{}, endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "cannot read the register list: %v", err)
 	}
 	return list, nil
 }

@@ -4,7 +4,6 @@ package topicadmin
 import (
 	"context"
 
-	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/storage/purge"
 	"signalbox.internal/node/wire/topicapi"
@@ -12,9 +11,9 @@ import (
 
 // Topics are the cluster's durable topics.
 type Topics interface {
-	Subscriptions(ctx context.Context) ([]api.Subscription, error)
+	Subscriptions(ctx context.Context) ([]topicapi.Subscription, error)
 	// Publish returns a *service.Error if the message is rejected.
-	Publish(ctx context.Context, cid, topic string, in api.Publish) (api.Published, error)
+	Publish(ctx context.Context, cid, topic string, in topicapi.Publish) (topicapi.Published, error)
 	// Purge returns the number of deleted messages, also with an error.
 	Purge(ctx context.Context, id string) (int64, error)
 	// Move returns the number of moved messages, also with an error.
@@ -48,6 +47,6 @@ func (h Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(topicapi.ListSubscriptions, h.listSubscriptions),
 		endpoint.Handle(topicapi.PurgeSubscription, h.purgeSubscription).Before(noteChannel),
 		endpoint.Handle(topicapi.MoveSubscription, h.moveSubscription),
-		endpoint.Handle(topicapi.Publish, h.publish),
+		endpoint.Handle(topicapi.PublishOp, h.publish),
 	}
 }

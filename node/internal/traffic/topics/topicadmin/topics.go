@@ -15,15 +15,15 @@ import (
 	"signalbox.internal/odb"
 )
 
-func (h Handlers) listSubscriptions(c *endpoint.Call, _ wire.None) (api.List[api.Subscription], error) {
+func (h Handlers) listSubscriptions(c *endpoint.Call, _ wire.None) (api.List[topicapi.Subscription], error) {
 	all, err := h.Topics.Subscriptions(c.Context())
 	topics.NameDeleted(c.Context(), c.Env.Store.History, all)
 	for i, s := range all {
 		snap := c.Env.Running()
 		held := snap.CheckResumed("channel", s.Channel) != nil || snap.ChannelControls()[s.ID].Restored.Waits()
-		all[i].Paused = s.State == api.SubscriptionActive && s.Service != "" && held
+		all[i].Paused = s.State == topicapi.SubscriptionActive && s.Service != "" && held
 	}
-	return api.List[api.Subscription]{Items: all}, err
+	return api.List[topicapi.Subscription]{Items: all}, err
 }
 
 // noteChannel makes a subscription's channel the subject of the audit entry, also of an invalid request.
@@ -36,7 +36,7 @@ func noteChannel(c *endpoint.Call) error {
 	return nil
 }
 
-func (h Handlers) purgeSubscription(c *endpoint.Call, in topicapi.PurgeSubscriptionInput) (api.Purged, error) {
+func (h Handlers) purgeSubscription(c *endpoint.Call, in topicapi.PurgeSubscriptionInput) (topicapi.Purged, error) {
 	remove := h.Topics.Purge
 	if in.Unreadable {
 		remove = h.Queues.PurgeUnreadable
@@ -48,7 +48,7 @@ func (h Handlers) purgeSubscription(c *endpoint.Call, in topicapi.PurgeSubscript
 	if err == nil && !in.Unreadable {
 		err = errors.Join(h.recordPurge(c, in.ID, n), h.Release(context.WithoutCancel(c.Context()), in.ID))
 	}
-	return api.Purged{Messages: n}, err
+	return topicapi.Purged{Messages: n}, err
 }
 
 // recordPurge continues if the client disconnects, because the messages are already deleted.
@@ -61,24 +61,24 @@ func (h Handlers) recordPurge(c *endpoint.Call, id string, deleted int64) error 
 	return nil
 }
 
-func (h Handlers) moveSubscription(c *endpoint.Call, in topicapi.MoveSubscriptionInput) (api.MovedBacklog, error) {
+func (h Handlers) moveSubscription(c *endpoint.Call, in topicapi.MoveSubscriptionInput) (topicapi.MovedBacklog, error) {
 	id, channel := in.ID, odb.CleanName(in.Body.Channel)
 	if err := odb.CheckName(channel); err != nil {
-		return api.MovedBacklog{}, odb.Faults{{Pointer: "/channel", Message: err.Error()}}.Err("move backlog", id)
+		return topicapi.MovedBacklog{}, odb.Faults{{Pointer: "/channel", Message: err.Error()}}.Err("move backlog", id)
 	}
 	c.About("channel", channel)
 	n, err := h.Topics.Move(c.Context(), id, channel)
 	if err == nil || n > 0 {
 		c.Audit("backlog moved", "subscription", id, "channel", channel, "messages", n)
 	}
-	return api.MovedBacklog{Messages: n}, err
+	return topicapi.MovedBacklog{Messages: n}, err
 }
 
-func (h Handlers) publish(c *endpoint.Call, in wire.NameAndBody[api.Publish]) (api.Published, error) {
+func (h Handlers) publish(c *endpoint.Call, in wire.NameAndBody[topicapi.Publish]) (topicapi.Published, error) {
 	topic := in.Name
 	out, err := h.Topics.Publish(c.Context(), c.CID(), topic, in.Body)
 	if err != nil {
-		return api.Published{}, publishProblem(service.AsError(err))
+		return topicapi.Published{}, publishProblem(service.AsError(err))
 	}
 	c.Audit("message published", "topic", topic, "id", out.ID, "duplicate", out.Duplicate)
 	return out, nil
