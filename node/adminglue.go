@@ -55,7 +55,7 @@ func (n *Node) archiver() recovery.Running {
 		Store:       n.store,
 		Redis:       n.redis,
 		Nodes:       n.peers,
-		Gate:        n.features,
+		Gate:        n.gate,
 		PutBack:     putBack,
 		CheckSource: n.checkNotOutvoted,
 		Paused:      func() bool { return n.rec.Snapshot().Pause().Active() },

@@ -4,18 +4,15 @@ import (
 	"context"
 
 	"signalbox.internal/node/internal/storage/adoption"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/odb"
 )
 
 func (n *Node) newAdoption() *adoption.Manager {
 	return &adoption.Manager{
-		Node:    n.cfg.Name,
-		Store:   n.store,
-		Cursors: n.durable,
-		Upgraded: func(ctx context.Context) error {
-			return n.features().Require(ctx, feature.SafeDefaults, "the migration")
-		},
+		Node:     n.cfg.Name,
+		Store:    n.store,
+		Cursors:  n.durable,
+		Upgraded: func(ctx context.Context) error { return n.requireUpgraded(ctx, "the migration") },
 		Integrations: func(ctx context.Context, snap *odb.Snapshot, isKept func(adoption.Setting) bool) ([]adoption.Setting, error) {
 			return n.integrations.Settings(ctx, snap, n.deployer, isKept)
 		},

@@ -22,7 +22,7 @@ func (n *Node) newUpgradeMember() *rolling.Member {
 		Log:      n.log,
 		Process:  upgrade.Member{Process: n.opts.Upgrade, ODB: n.store.Where, Restart: n.requestRestart},
 		Active:   func() bool { return n.begun() && !n.stopping.Load() },
-		Announce: func(ctx context.Context) error { return errors.Join(n.announceFeatures(ctx), n.defineCompiled(ctx)) },
+		Announce: func(ctx context.Context) error { return errors.Join(n.announceLevel(ctx), n.defineCompiled(ctx)) },
 		Fetch:    rolling.FetchFrom(func() cluster.PeerConfig { return n.trust }, func() []member.View { return n.roster.Views() }),
 		Problems: func(ctx context.Context) map[string]string {
 			self, _ := n.roster.Self()

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/internal/ops/joining"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
@@ -49,7 +49,7 @@ func (n *Node) openGossip(ctx context.Context) error {
 		Contact:   n.reach.ForOthers(tcp.Addr()),
 		Profile:   cmp.Or(n.opts.Profile, cluster.Profile(n.cfg.Network)),
 		Report:    n.report,
-		Announce:  n.announceFeatures,
+		Announce:  n.announceLevel,
 		Meta:      n.meta,
 		Probe:     n.peers.Probe,
 		OnHint:    n.hinted,
@@ -71,28 +71,21 @@ func (n *Node) openGossip(ctx context.Context) error {
 	}
 	n.onClose(n.roster.Close)
 	n.code.Peers = n.distribution.Holders
-	n.store.Admit = func(ctx context.Context, changes []odb.Change) error { return n.features().Admit(ctx, changes) }
-	n.store.AdmitRole = func(ctx context.Context, role odb.Role) error { return n.features().AdmitRole(ctx, role) }
-	n.store.AdmitRunExpiry = func(ctx context.Context) error {
-		return n.features().Require(ctx, feature.SafeDefaults, "the expiry of job runs")
-	}
+	n.store.Admit = func(ctx context.Context, changes []odb.Change) error { return n.gate().Admit(ctx, changes) }
+	n.store.RequireUpgraded = n.requireUpgraded
 	return nil
 }
 
-func (n *Node) features() feature.Gate {
+func (n *Node) gate() level.Gate {
 	witnesses := func() ([]replica.Witness, error) { return n.group.Witnesses() }
-	return feature.Gate{
-		ID:        n.identity.ID(),
-		Store:     n.store,
-		View:      n.roster.View,
-		Witnesses: witnesses,
-		OnTrial:   n.upgrader.OnTrial(),
-	}
+	return level.Gate{ID: n.identity.ID(), Store: n.store, Witnesses: witnesses, OnTrial: n.upgrader.OnTrial()}
 }
 
-func (n *Node) announceFeatures(ctx context.Context) error {
-	return n.features().Announce(ctx)
+func (n *Node) requireUpgraded(ctx context.Context, usedBy string) error {
+	return n.gate().RequireUpgraded(ctx, usedBy)
 }
+
+func (n *Node) announceLevel(ctx context.Context) error { return n.gate().Announce(ctx) }
 
 func portOf(address string) string {
 	_, port, _ := net.SplitHostPort(address)

@@ -60,9 +60,9 @@ import (
 	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/storage/durable"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/internal/storage/lastgood"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/internal/storage/odbtime"
 	"signalbox.internal/node/internal/storage/placement"
@@ -165,13 +165,8 @@ type Node struct {
 	secrets   *secrets.Manager
 	outgoing  *outgoing.Manager
 	workflows *workflow.Runner
-
-	identities *feature.Watch // whether all members identify requests in the same way
-
-	safeDefaults *feature.Watch // whether the upgrade is complete
-	adoption     *adoption.Manager
-
-	writeLogs *feature.Watch // whether all members log the keys that integrations write
+	level     *level.Watch // whether the upgrade is complete
+	adoption  *adoption.Manager
 	intake    *consumer.Manager
 	topics    *topics.Manager
 	registry  *service.Registry

@@ -1,14 +1,12 @@
 package node
 
 import (
-	"context"
 	"path/filepath"
 
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/runtime/mails"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/traffic/mcp"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/workflowapi"
@@ -22,21 +20,13 @@ func (n *Node) newOutcomes() *outcomes.Store {
 		Secrets: n.book.Secrets(),
 		Now:     n.clock.Now,
 		Log:     n.log,
-		Admit:   func(ctx context.Context) error { return n.features().Require(ctx, feature.Outcomes, "the request") },
 		Cipher:  n.durable,
-		AdmitEncryption: func(ctx context.Context) error {
-			return n.features().Require(ctx, feature.EncryptedOutcomes, "the record")
-		},
-		AdmitResults: func(ctx context.Context) error {
-			return n.features().Require(ctx, feature.SafeDefaults, "the result")
-		},
-		AdmitGroups: func(ctx context.Context) error {
-			return n.features().Require(ctx, feature.SafeDefaults, "the record")
-		},
-		ContentRule: func(channel string) workflowapi.ContentRule { return n.messages.ContentRule(channel) },
-		Question:    mails.Question,
-		Claims:      mcp.ClaimRules(n.checkToolResult),
-		Steps:       unknownstep.Steps{},
+
+		RequireUpgraded: n.requireUpgraded,
+		ContentRule:     func(channel string) workflowapi.ContentRule { return n.messages.ContentRule(channel) },
+		Question:        mails.Question,
+		Claims:          mcp.ClaimRules(n.checkToolResult),
+		Steps:           unknownstep.Steps{},
 	})
 }
 

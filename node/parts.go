@@ -57,9 +57,7 @@ func (n *Node) parts() []any {
 		n.redis,
 		n.floating,
 		n.figures,
-		n.identities,
-		n.safeDefaults,
-		n.writeLogs,
+		n.level,
 		n.adoption,
 		// What follows the configuration: masking, the rules for messages, then what is referred to before what refers to it.
 		n.secrets,

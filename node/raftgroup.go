@@ -40,11 +40,10 @@ func (n *Node) openGroup(ctx context.Context) error {
 		NoMigrate:      n.keepsSchema,
 		InUse:          n.keepsODB,
 		Log:            n.log,
-		MayCompare:     func(ctx context.Context) error { return n.features().AdmitComparison(ctx) },
 		OnOutvoted:     n.cache.AccessChanged,
 		OnRescue:       n.holdReverted,
 	})
-	n.odbTime = &odbtime.Follower{Store: n.store, Features: n.features, Reliable: n.clock.Reliable, Log: n.log}
+	n.odbTime = &odbtime.Follower{Store: n.store, Reliable: n.clock.Reliable, Log: n.log}
 	if err := n.group.RecordedRemoval(); err != nil || !n.keepsODB() {
 		return err
 	}

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"context"
 	"slices"
 
 	"signalbox.internal/node/internal/endpoint"
@@ -15,8 +14,7 @@ import (
 func (n *Node) accessRoutes() []endpoint.Route {
 	return slices.Concat(
 		accessadmin.Handlers{
-			Access:            n.accounts,
-			AdmitSecondFactor: func(ctx context.Context) error { return n.features().AdmitSecondFactor(ctx) },
+			Access: n.accounts,
 		}.Routes(),
 		joinadmin.Handlers{
 			Admission: n.admission,

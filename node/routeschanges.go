@@ -97,10 +97,10 @@ func (n *Node) changeWriter(env *endpoint.Env) *changeset.Writer {
 		Problems: n.rec.Problems,
 		Tools:    n.toolChecker(),
 		Code: deployplan.Planner{
-			Deployer:          n.deployer,
-			Services:          n.registry,
-			CheckUse:          n.outgoing.CheckUse,
-			AdmitIntegrations: func(ctx context.Context, level int) error { return n.features().AdmitIntegrations(ctx, level) },
+			Deployer:        n.deployer,
+			Services:        n.registry,
+			CheckUse:        n.outgoing.CheckUse,
+			RequireUpgraded: n.requireUpgraded,
 		},
 		Backlog: backlog.Checker{
 			Env:       env,

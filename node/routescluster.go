@@ -95,9 +95,8 @@ func (n *Node) databaseHandlers() placementadmin.Handlers {
 
 func (n *Node) alertHandlers() alertadmin.Handlers {
 	return alertadmin.Handlers{
-		Alerts:             n.alerts,
-		Rules:              n.health.Rules,
-		AdmitScheduledMute: func(ctx context.Context) error { return n.features().AdmitScheduledMute(ctx) },
+		Alerts: n.alerts,
+		Rules:  n.health.Rules,
 	}
 }
 

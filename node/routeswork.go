@@ -46,12 +46,12 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 			Target:  n.outgoing.Target,
 		}.Routes(),
 		channeladmin.Handlers{
-			Channels:  n.channelView(),
-			Messages:  n.messages,
-			Services:  n.registry,
-			Positions: n.intake,
-			Features:  n.features,
-			Consumers: n.cluster.Consumers,
+			Channels:        n.channelView(),
+			Messages:        n.messages,
+			Services:        n.registry,
+			Positions:       n.intake,
+			RequireUpgraded: n.requireUpgraded,
+			Consumers:       n.cluster.Consumers,
 		}.Routes(),
 		sendadmin.Handlers{
 			Sender:     n.sender(),
@@ -84,11 +84,11 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 
 func (n *Node) jobHandlers(env *endpoint.Env) *jobadmin.Handlers {
 	return &jobadmin.Handlers{
-		Env:       env,
-		Scheduler: n.schedule,
-		Away:      n.odbAway,
-		Decide:    n.schedule.Decide,
-		Gate:      n.features,
+		Env:             env,
+		Scheduler:       n.schedule,
+		Away:            n.odbAway,
+		Decide:          n.schedule.Decide,
+		RequireUpgraded: n.requireUpgraded,
 	}
 }
 

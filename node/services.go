@@ -21,7 +21,7 @@ import (
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/storage/deadletter"
-	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/node/internal/telemetry/accesslog"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/internal/telemetry/otlp"
@@ -101,14 +101,14 @@ func (n *Node) newOutgoing() (*outgoing.Manager, error) {
 func (n *Node) openStores() {
 	n.state = state.New(state.Config{Node: n.cfg.Name, Redis: n.redis, Store: n.store, Nodes: n.peers, Now: n.clock.Now, Log: n.log})
 	n.outcomes = n.newOutcomes()
-	n.safeDefaults = &feature.Watch{Gate: n.features, Capability: feature.SafeDefaults}
+	n.level = &level.Watch{Gate: n.gate}
 	n.topics = topics.New(topics.Config{
 		Node:          n.cfg.Name,
 		Store:         n.durable,
 		Leases:        n.store,
 		Peers:         n.peers,
 		IDExpiries:    n.store.MessageIDExpiries,
-		Mixed:         n.safeDefaults.Lacking,
+		Upgrading:     n.level.Upgrading,
 		Configuration: n.store,
 		Now:           n.clock.Now,
 		Log:           n.log,
@@ -125,8 +125,6 @@ func (n *Node) openStores() {
 		Leases:  n.store,
 		Log:     n.log,
 	})
-	n.identities = &feature.Watch{Gate: n.features, Capability: feature.RequestIDs}
-	n.writeLogs = &feature.Watch{Gate: n.features, Capability: feature.WrittenKeys}
 	n.ledger = ledger.New(ledger.Config{
 		Targets: func(ctx context.Context, hash string) ([]memory.Target, error) {
 			return n.integrations.Targets(ctx, n.deployer, hash)
@@ -151,10 +149,7 @@ func (n *Node) openStores() {
 		Log:         n.log,
 		Snapshot:    func() *odb.Snapshot { return n.rec.Snapshot() },
 		ODBDown:     func() bool { _, err := n.rec.Health(); return err != nil },
-		Mixed:       n.identities.Lacking,
 		Alone:       func() bool { return len(n.roster.Views()) <= 1 },
-
-		LacksWriteLog: n.writeLogs.Lacking,
 	})
 	n.workflows = n.newWorkflows()
 }
@@ -207,19 +202,13 @@ func (n *Node) openInvoker() error {
 // newWorkflows returns the runner of workflows. The parts that its callbacks use are built later.
 func (n *Node) newWorkflows() *workflow.Runner {
 	return workflow.New(workflow.Config{
-		Node:     n.cfg.Name,
-		Store:    n.durable,
-		Queue:    n.topics.Internal(workflow.QueueName, workflow.Partitions),
-		Services: n.registry,
-		Marks:    n.store,
-		RescueID: func() string { return n.group.RescueID() },
-		Outcomes: n.outcomes,
-		AdmitPatterns: func(ctx context.Context) error {
-			return n.features().RequireRetryable(ctx, feature.WorkflowPatterns, "the run")
-		},
-		AdmitRepair: func(ctx context.Context) error {
-			return n.features().Require(ctx, feature.WorkflowRepair, "the request")
-		},
+		Node:        n.cfg.Name,
+		Store:       n.durable,
+		Queue:       n.topics.Internal(workflow.QueueName, workflow.Partitions),
+		Services:    n.registry,
+		Marks:       n.store,
+		RescueID:    func() string { return n.group.RescueID() },
+		Outcomes:    n.outcomes,
 		AcceptsWork: n.startsWork,
 		Limits:      n.outgoing.Limits(),
 		Work:        &n.work.Work,
@@ -251,21 +240,19 @@ func (n *Node) openEngines() (err error) {
 	n.python = python.New(workers)
 	n.onClose(func() error { n.python.Close(); return nil })
 	n.deployer, n.services, err = deploy.New(deploy.Config{
-		Store:             n.store,
-		Cache:             n.code,
-		Compiled:          append(n.compiled(), zatoapi.Services(n.topics, n.security)),
-		Registry:          n.registry,
-		Log:               n.log,
-		Admit:             func(ctx context.Context, changes []odb.Change) error { return n.store.Admit(ctx, changes) },
-		AdmitIntegrations: func(ctx context.Context, level int) error { return n.features().AdmitIntegrations(ctx, level) },
-		Check:             n.checkDeployment,
-		Seal:              n.sealer.Seal,
-		Changed:           n.changed,
-		Peers:             n.distribution,
-		Engines:           deploy.Engines{engine.TypeScript: n.engine, engine.Python: n.python},
-		Generate:          effective.Code,
-		Needed:            n.workflows.Needed,
-		AdmitWorkflows:    func(ctx context.Context, signals bool) error { return n.features().AdmitWorkflows(ctx, signals) },
+		Store:           n.store,
+		Cache:           n.code,
+		Compiled:        append(n.compiled(), zatoapi.Services(n.topics, n.security)),
+		Registry:        n.registry,
+		Log:             n.log,
+		RequireUpgraded: n.requireUpgraded,
+		Check:           n.checkDeployment,
+		Seal:            n.sealer.Seal,
+		Changed:         n.changed,
+		Peers:           n.distribution,
+		Engines:         deploy.Engines{engine.TypeScript: n.engine, engine.Python: n.python},
+		Generate:        effective.Code,
+		Needed:          n.workflows.Needed,
 	})
 	if err == nil {
 		n.onClose(func() error { n.services.Close(); return nil })

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/storage/adoption"
-	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/reconcile"
 	"signalbox.internal/node/internal/telemetry/events"
@@ -111,7 +111,6 @@ func (n *Node) newChannels() (*channel.Manager, error) {
 		Work:       &n.work.Work,
 		Deliveries: n.store,
 		Node:       n.cfg.Name,
-		Mixed:      n.identities.Lacking,
 		MCP:        n.toolCalls(n.invoker),
 	})
 }
@@ -137,11 +136,11 @@ func (n *Node) newIntake() (*consumer.Manager, error) {
 		DataDir:           n.cfg.Dir,
 		Members:           func() ([]string, bool) { return n.roster.Names() },
 		NodeRemoved:       func(name string) bool { return n.roster.Left(name) },
-		Upgrading:         func() bool { return n.safeDefaults.Lacking() },
+		Upgrading:         func() bool { return n.level.Upgrading() },
 		CatchingUp:        func() bool { return n.rec.CatchingUp() },
 		AdoptFailures:     n.messages.Adopt,
-		PredatesPositions: feature.Predates(n.store, feature.StoredPositions),
-		SpecBeforeUpgrade: feature.SpecBefore(n.store, feature.SafeDefaults),
+		PredatesPositions: level.Predates(n.store),
+		SpecBeforeUpgrade: level.SpecBefore(n.store),
 		AcceptsWork:       n.startsWork,
 		AcceptsLiveWork:   n.takesWork,
 		Work:              &n.work.Work,

@@ -14,7 +14,6 @@ import (
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/storage/durable"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/internal/storage/placement"
@@ -162,7 +161,7 @@ func (n *Node) registerCompiled(ctx context.Context) error {
 	if err := member.Enrol(ctx, n.store, self); err != nil {
 		return err
 	}
-	_ = n.announceFeatures(ctx) // the roster retries and logs a failure
+	_ = n.announceLevel(ctx) // the roster retries and logs a failure
 	return n.defineCompiled(ctx)
 }
 
@@ -203,7 +202,6 @@ func (n *Node) openRejoin(context.Context) error {
 		Encrypted:  func(ctx context.Context, o odb.Once) (odb.Once, error) { return n.outcomes.Encrypted(ctx, o) },
 		Reconciler: n.rec,
 		Audit:      n.audit,
-		Features:   n.features,
 		Nodes:      n.peers,
 		Replica:    n.group.Replica,
 		Announce:   n.accessSync.Changed,
@@ -218,18 +216,14 @@ func (n *Node) openRejoin(context.Context) error {
 // use are built later, before anything is served.
 func (n *Node) newDurable() *durable.Store {
 	return durable.New(durable.Config{
-		ODB:          n.store,
-		Ring:         n.keyring,
-		Metadata:     n.store,
-		Leases:       n.store,
-		External:     func() durable.External { return n.outcomes },
-		FetchKey:     func(ctx context.Context, id string) { n.secretSync.Fetch(ctx, id) },
-		Admit:        func(ctx context.Context) error { return n.features().Require(ctx, feature.DurableMessages, "it") },
-		AdmitMove:    func(ctx context.Context) error { return n.features().Require(ctx, feature.MovedMessages, "the move") },
-		AdmitJournal: func(ctx context.Context) error { return n.features().Require(ctx, feature.Origins, "the request") },
+		ODB:      n.store,
+		Ring:     n.keyring,
+		Metadata: n.store,
+		Leases:   n.store,
+		External: func() durable.External { return n.outcomes },
+		FetchKey: func(ctx context.Context, id string) { n.secretSync.Fetch(ctx, id) },
 		BeforePruningRuns: func(ctx context.Context, age time.Duration) error {
 			return n.workflows.RetainIDs(ctx, age, n.outcomes, n.failures)
 		},
-		AdmitWorkflows: func(ctx context.Context) error { return n.features().Require(ctx, feature.Workflows, "it") },
 	})
 }

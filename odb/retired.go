@@ -27,16 +27,6 @@ var retiredFields = map[reflect.Type][]retiredField{
 
 func retiredFrom(spec Spec) []retiredField { return retiredFields[reflect.TypeOf(spec)] }
 
-// RetiredFields returns the names and conditions of the fields that [Decode] drops from specs of
-// the same kind.
-func RetiredFields(spec Spec) []Field {
-	var all []Field
-	for _, r := range retiredFrom(spec) {
-		all = append(all, r.Field)
-	}
-	return all
-}
-
 // withoutRetired returns a stored spec without its retired fields.
 func withoutRetired(kind string, stored json.RawMessage) json.RawMessage {
 	for _, fields := range retiredFields {

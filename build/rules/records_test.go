@@ -66,7 +66,7 @@ func TestRecordsAreUsedByTheirOwners(t *testing.T) {
 	files := load(t)
 	for _, r := range rows {
 		variable, name, owner := r[1], r[2], r[3]
-		use := regexp.MustCompile(`\brecord\.` + variable + `\b`)
+		use := regexp.MustCompile(`\bsmallstate\.` + variable + `\b`)
 		if variable == "_" { // a library's record
 			use = regexp.MustCompile(`"` + name)
 		}

@@ -1,7 +1,6 @@
 package admin_test
 
 import (
-	"context"
 	"slices"
 
 	"signalbox.internal/node/internal/endpoint"
@@ -24,8 +23,7 @@ func newAccess(cfg parts, b *box) *access.Manager {
 func accessRoutes(cfg parts, b *box) []endpoint.Route {
 	return slices.Concat(
 		accessadmin.Handlers{
-			Access:            cfg.Access,
-			AdmitSecondFactor: func(context.Context) error { return b.secondFactorErr },
+			Access: cfg.Access,
 		}.Routes(),
 		joinadmin.Handlers{
 			Admission: b,

@@ -81,24 +81,19 @@ func changesRoutes(cfg parts) []endpoint.Route {
 
 // changeWriter returns the write path of a node without connections, queues or workflows.
 func changeWriter(cfg parts) *changeset.Writer {
-	admit := cfg.Admit
-	if admit == nil {
-		admit = func(context.Context, []odb.Change) error { return nil }
-	}
 	return &changeset.Writer{
 		Env:      cfg.Env,
 		Sealer:   cfg.box.sealer,
 		Origins:  cfg.Origins,
 		Events:   cfg.Events,
-		Admit:    admit,
+		Admit:    func(context.Context, []odb.Change) error { return nil },
 		Adoption: &adoption.Manager{Store: cfg.Store, Cursors: cfg.Credentials, Running: cfg.Env.Running},
 		Changed:  cfg.Changed,
 		Problems: cfg.box.problemList,
 		Code: deployplan.Planner{
-			Deployer:          cfg.box,
-			Services:          cfg.box.registry,
-			CheckUse:          func(*odb.Snapshot, service.Use) string { return "" },
-			AdmitIntegrations: func(context.Context, int) error { return nil },
+			Deployer: cfg.box,
+			Services: cfg.box.registry,
+			CheckUse: func(*odb.Snapshot, service.Use) string { return "" },
 		},
 		Backlog: backlog.Checker{
 			Env:       cfg.Env,

@@ -104,12 +104,8 @@ func (goodHealth) RecordBuffers(context.Context, odb.Leases, string) ([]string, 
 
 func alertHandlers(cfg parts) alertadmin.Handlers {
 	h := alertadmin.Handlers{
-		Alerts:             echoAlerts{},
-		Rules:              goodHealth{}.Rules,
-		AdmitScheduledMute: cfg.AdmitScheduledMute,
-	}
-	if h.AdmitScheduledMute == nil {
-		h.AdmitScheduledMute = func(context.Context) error { return nil }
+		Alerts: echoAlerts{},
+		Rules:  goodHealth{}.Rules,
 	}
 	return h
 }

@@ -14,7 +14,7 @@ import (
 func TestIntegrationRequiresEveryMember(t *testing.T) {
 	t.Parallel()
 	r := newRigWith(t, func(cfg *parts, _ *box) {
-		cfg.AdmitIntegrations = func(context.Context, int) error { return odb.Errorf(odb.Invalid, "", "", "node old lacks it") }
+		cfg.RequireUpgraded = func(context.Context, string) error { return odb.Errorf(odb.Invalid, "", "", "node old lacks it") }
 	})
 	const body = `{"model": {"version": 1, "name": "a", "source": {"format": "json", "channel": {"method": "POST", "path": "/a"}},
 		"targets": [{"name": "t", "unchanged": true, "publish": {"broker": "topic", "topic": "t"}}]}}`

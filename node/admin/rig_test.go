@@ -263,8 +263,7 @@ type box struct {
 	problems []odb.Problem
 	noGroup  atomic.Bool // its ODB is a file
 
-	access          access.Config // newAccess adds the parts that the API shares
-	secondFactorErr error         // why a member does not support second factors
+	access access.Config // newAccess adds the parts that the API shares
 }
 
 func newBox(t testing.TB) *box {

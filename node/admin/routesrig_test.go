@@ -28,27 +28,25 @@ import (
 type parts struct {
 	Routes []endpoint.Route // in addition to the features'
 
-	Store              odb.Store
-	Credentials        odb.Cursors
-	Audit              *audit.Writer
-	Changed            func(ctx context.Context, revision int64) error
-	Away               func() bool
-	AcceptODB          func(ctx context.Context) (revision int64, lost []string, err error)
-	Admit              func(ctx context.Context, changes []odb.Change) error
-	AdmitScheduledMute func(ctx context.Context) error
-	AdmitIntegrations  func(ctx context.Context, level int) error
-	Stats              func(ctx context.Context, all bool) statusapi.Stats
-	Backups            backupadmin.Backups
-	BackupSchedules    backupadmin.Schedules
-	Scheduler          jobadmin.Scheduler
-	Upgrades           upgradeadmin.Node
-	ClusterUpgrades    upgradeadmin.Cluster
-	Origins            changeset.OriginStore
-	Metrics            http.Handler
-	Events             *events.Feed
-	Registerer         prometheus.Registerer
-	Log                *slog.Logger
-	Now                func() time.Time
+	Store           odb.Store
+	Credentials     odb.Cursors
+	Audit           *audit.Writer
+	Changed         func(ctx context.Context, revision int64) error
+	Away            func() bool
+	AcceptODB       func(ctx context.Context) (revision int64, lost []string, err error)
+	RequireUpgraded func(ctx context.Context, usedBy string) error
+	Stats           func(ctx context.Context, all bool) statusapi.Stats
+	Backups         backupadmin.Backups
+	BackupSchedules backupadmin.Schedules
+	Scheduler       jobadmin.Scheduler
+	Upgrades        upgradeadmin.Node
+	ClusterUpgrades upgradeadmin.Cluster
+	Origins         changeset.OriginStore
+	Metrics         http.Handler
+	Events          *events.Feed
+	Registerer      prometheus.Registerer
+	Log             *slog.Logger
+	Now             func() time.Time
 
 	// Set by newAPI.
 	box    *box

@@ -302,21 +302,6 @@ func TestIdentityProviderAccountsHaveNoSecondFactor(t *testing.T) {
 	}
 }
 
-func TestSecondFactorWaitsForOlderMembers(t *testing.T) {
-	t.Parallel()
-	r := newFactorRig(t, func(_ *parts, b *box) {
-		b.secondFactorErr = odb.Errorf(odb.Invalid, "", "", "node old lacks it")
-	})
-	_, start := r.ann.Call(t.Context(), signinapi.StartEnrollment, wire.None{})
-	_, enable := r.ann.Call(t.Context(), signinapi.EnableSecondFactorOp, wire.WithBody(signinapi.EnableSecondFactor{}))
-	_, require := r.as(t, odb.Admin).Call(t.Context(), accessapi.RequireSecondFactorOp, wire.WithNameAndBody("ann", accessapi.RequireSecondFactor{Required: true}))
-	for _, err := range []error{start, enable, require} {
-		if err == nil || !strings.Contains(err.Error(), "node old") {
-			t.Errorf("got %v, want the older member", err)
-		}
-	}
-}
-
 func TestKeysOfSecondFactorsAreNotForgotten(t *testing.T) {
 	t.Parallel()
 	r := newFactorRig(t, nil)

@@ -101,9 +101,7 @@ func noConsumers(context.Context) channelapi.Consumers {
 
 func integrationHandlers(cfg parts, jobs *jobadmin.Handlers) integrationadmin.Handlers {
 	changes := changeWriter(cfg)
-	if cfg.AdmitIntegrations != nil {
-		changes.Code.AdmitIntegrations = cfg.AdmitIntegrations
-	}
+	changes.Code.RequireUpgraded = cfg.RequireUpgraded
 	return integrationadmin.Handlers{
 		Env:       cfg.Env,
 		Changes:   changes,

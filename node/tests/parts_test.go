@@ -38,9 +38,9 @@ import (
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/deadletter"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/kv"
 	"signalbox.internal/node/internal/storage/lastgood"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/internal/storage/odbtime"
 	"signalbox.internal/node/internal/storage/raftgroup"
@@ -120,7 +120,7 @@ var (
 	_ interface {
 		reconcile.Manager
 		Run(context.Context) error
-	} = (*feature.Watch)(nil)
+	} = (*level.Watch)(nil)
 	_ = []trace.Sink{
 		(*flowmap.Counter)(nil), (*health.Monitor)(nil), (*messagelog.Log)(nil), (*otlp.Exporter)(nil),
 	}

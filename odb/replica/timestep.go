@@ -22,9 +22,8 @@ func applyTimeStep(ctx context.Context, db *sqldb.DB, step timestep.Step) error 
 }
 
 // FollowClock is like [sqldb.DB.FollowClock], and also sets back a stored time that is in the future. It does
-// nothing unless this member leads. supported must return an error if any member, running or not, lacks the
-// command; the time then behaves as in older releases and never moves backward.
-func (s *Store) FollowClock(ctx context.Context, reliable bool, supported func(context.Context) error) (time.Duration, error) {
+// nothing unless this member leads.
+func (s *Store) FollowClock(ctx context.Context, reliable bool) (time.Duration, error) {
 	var step timestep.Step
 	var needed bool
 	s.clock.local.SetReliable(reliable)
@@ -34,12 +33,6 @@ func (s *Store) FollowClock(ctx context.Context, reliable bool, supported func(c
 	})
 	if err != nil || !needed {
 		return 0, err
-	}
-	if err := supported(ctx); err != nil {
-		if odb.KindOf(err) == odb.Invalid {
-			s.clock.local.Reset()
-		}
-		return step.By(), err
 	}
 	var made time.Duration
 	err = s.whileLeading(ctx, func(inst *instance) (err error) {

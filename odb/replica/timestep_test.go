@@ -1,7 +1,6 @@
 package replica
 
 import (
-	"context"
 	"path/filepath"
 	"slices"
 	"sync/atomic"
@@ -30,12 +29,10 @@ type steppedODB struct {
 	restart func()
 }
 
-func allSupport(context.Context) error { return nil }
-
 func (o *steppedODB) now() time.Time { return time.Now().Round(0).Add(time.Duration(o.offset.Load())) }
 
 func (o *steppedODB) use(b *testNode) {
-	o.store, o.follow = b.Store, func() (time.Duration, error) { return b.FollowClock(o.t.Context(), !o.noRTC, allSupport) }
+	o.store, o.follow = b.Store, func() (time.Duration, error) { return b.FollowClock(o.t.Context(), !o.noRTC) }
 }
 
 func onSteppedODBs(t *testing.T, test func(*steppedODB)) {

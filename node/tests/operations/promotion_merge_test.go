@@ -10,7 +10,6 @@ import (
 	"encoding/pem"
 	"fmt"
 	"net/http"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -29,7 +28,6 @@ import (
 	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
-	"signalbox.internal/odb/sqldb"
 )
 
 func wantWarning(t *testing.T, warnings []string, text string) {
@@ -194,29 +192,6 @@ func TestConcurrentPromotions(t *testing.T) {
 	wg.Wait()
 	if got := kittest.Must(n.API.Call(ctx, promotionapi.GetDrift, wire.None{}))(t); len(got.Promotions) != sources || len(got.Items) > 0 {
 		t.Errorf("got %+v, want %d promotions and no drift", got, sources)
-	}
-}
-
-// A member that has joined and has not announced its features counts as an older release.
-func TestOriginsWaitForEveryMember(t *testing.T) {
-	t.Parallel()
-	n, ctx := nodetest.Start(t, nodetest.Options{}), t.Context()
-	db := kittest.Must(sqldb.Open(ctx, sqldb.Config{DSN: "sqlite:" + filepath.Join(n.Dir, "odb.sqlite")}))(t)
-	defer db.Close()
-	if err := db.EnrolMember(ctx, odb.Member{ID: odb.NewID(), Name: "older", By: "test"}); err != nil {
-		t.Fatal(err)
-	}
-	in := request("{kind: cache, name: c}")
-	_, err := n.API.Call(ctx, promotionapi.MergeOp, wire.WithBody(in))
-	kittest.WantProblem(t, err, http.StatusUnprocessableEntity, "node older")
-	applied := kittest.Must(n.API.Call(ctx, projectapi.Apply, wire.WithBody(plain(in))))(t)
-	wantWarning(t, applied.Warnings, "the record of promotions was not updated")
-	kittest.WantProblem(t, n.API.Do(ctx, promotionapi.AcceptRevision, wire.WithBody(promotionapi.AcceptRequest{})), http.StatusUnprocessableEntity, "node older")
-	if names := kittest.Must(db.CursorNames(ctx))(t); len(applied.Changes) != 1 || len(names) > 0 {
-		t.Errorf("got the changes %+v and the cursors %q, want one change and no cursor", applied.Changes, names)
-	}
-	if got := kittest.Must(n.API.Call(ctx, revisionapi.Rollback, wire.WithBody(revisionapi.RollbackRequest{Revision: applied.Revision - 1})))(t); len(got.Warnings) > 0 {
-		t.Errorf("a rollback without origins warns: %q", got.Warnings)
 	}
 }
 

@@ -64,9 +64,6 @@ func (h Handlers) controlChannels(ctx context.Context, channels []odb.Named[*odb
 	if len(channels) == 0 {
 		return nil
 	}
-	if err := h.Changes.Code.AdmitIntegrations(ctx, 0); err != nil {
-		return err
-	}
 	err := h.Controls.ChangeControls(ctx, func(controls map[string]odb.ChannelControl) {
 		for _, d := range channels {
 			control := controls[d.ID]

@@ -81,9 +81,6 @@ func (s *integrationSave) prepare() error {
 	if s.change, err = stored.Change(s.in, warnings); err != nil {
 		return err
 	}
-	if err := h.Changes.Code.AdmitIntegrations(c.Context(), 0); err != nil { // Compile checks the level
-		return err
-	}
 	if s.code, err = h.Changes.Code.Read(c, snap, []api.Package{api.NewPackage(name, s.change.Files)}, false); err != nil {
 		return err
 	}

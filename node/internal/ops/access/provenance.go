@@ -2,7 +2,6 @@ package access
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -38,20 +37,10 @@ func (a *Manager) recordCreator(ctx context.Context, lease odb.Lease, who endpoi
 		return err
 	}
 	err = a.records.Details.Update(ctx, lease, id, func(d *credential.Details) { d.ID, d.Creator, d.Ancestors = id, who.Account, ancestors })
-	if len(ancestors) == 0 && isUnsupported(err) { // the audit log names a direct creator
-		a.warnUnrecorded(ctx, err)
-		return nil
-	}
 	if err != nil {
 		return fmt.Errorf("the token was not issued, because its creators cannot be recorded: %w", err)
 	}
 	return nil
-}
-
-// isUnsupported reports whether a write was rejected because a member has not announced support for cursors.
-func isUnsupported(err error) bool {
-	e, ok := errors.AsType[*odb.Error](errors.Unwrap(err))
-	return ok && len(e.Faults) > 0
 }
 
 // RecordProvisioning notes that the caller has created an account or else set its password.

@@ -100,7 +100,6 @@ func (w *Writer) WithOrigins(c *endpoint.Call, p *Promotion, lastAttempt bool, n
 		if len(p.Origins) == 0 && len(p.Journal.At(p.Snap.Revision())) == 0 && p.Source == nil {
 			return nil
 		}
-		err = w.Origins.AdmitJournal(c.Context())
 	}
 	if err == nil && lastAttempt {
 		err = errors.New("the configuration keeps changing")

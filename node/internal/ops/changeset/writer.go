@@ -61,6 +61,4 @@ type Sealer interface {
 type OriginStore interface {
 	project.CursorReader
 	odb.Journals
-	// AdmitJournal returns an error while a member of the cluster does not support the record.
-	AdmitJournal(ctx context.Context) error
 }

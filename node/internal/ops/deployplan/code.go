@@ -217,7 +217,7 @@ func (pl Planner) Compile(c *endpoint.Call, code Code) (map[string]deploy.Checke
 	if len(sources) == 0 {
 		return nil, nil
 	}
-	if err := deploy.AdmitImports(c.Context(), sources, pl.AdmitIntegrations); err != nil {
+	if err := deploy.AdmitIntegrations(c.Context(), sources, pl.RequireUpgraded); err != nil {
 		return nil, err
 	}
 	done, err := c.Env.CheckSlot(c.Context())

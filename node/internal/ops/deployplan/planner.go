@@ -16,9 +16,8 @@ type Planner struct {
 	Services Services
 	// CheckUse says why code cannot use a connection that it names, or returns "".
 	CheckUse func(*odb.Snapshot, service.Use) string
-	// AdmitIntegrations returns an error unless every member supports generated integrations of a
-	// level; see [deploy.AdmitImports].
-	AdmitIntegrations func(ctx context.Context, level int) error
+	// RequireUpgraded returns an error until every member runs this release.
+	RequireUpgraded func(ctx context.Context, usedBy string) error
 }
 
 // Deployer is the part of [deploy.Deployer] that plans and deployments use.

@@ -46,9 +46,6 @@ func (m *Manager) newMergeRun(c *endpoint.Call, in promotionapi.MergeRequest) (*
 	if in.Prune && in.Source.ID == "" {
 		return nil, odb.Errorf(odb.Invalid, "merge", "", `pruning requires a source ID; export the project, or write {"id": "NAME"} to its file .signalbox-source`)
 	}
-	if err := m.Changes.Origins.AdmitJournal(c.Context()); err != nil {
-		return nil, err
-	}
 	parsed, err := m.Changes.ParseFiles(c, in.Documents, len(in.Packages))
 	if err != nil {
 		return nil, err

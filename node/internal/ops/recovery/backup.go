@@ -19,8 +19,8 @@ import (
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/platform/smallstate"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/kv"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
@@ -253,7 +253,7 @@ type Running struct {
 	Store    Store
 	Redis    *kv.Store
 	Nodes    *peer.Nodes
-	Gate     func() feature.Gate
+	Gate     func() level.Gate
 	// PutBack gives the ODB the code that it lacks and a node has.
 	PutBack func(ctx context.Context) error
 	// CheckSource returns an error if this node's copy of the ODB must not be backed up.

@@ -14,9 +14,8 @@ import (
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/config"
-	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
-	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/odb/replica"
@@ -29,15 +28,14 @@ var errUnavailable = errors.New("it is unavailable")
 
 // databaseSources are the data folders of all nodes.
 type databaseSources struct {
-	gate  feature.Gate
+	gate  level.Gate
 	nodes *peer.Nodes // nil if this node is stopped
 }
 
-// stoppedSources judges this node, too, by the features that it has announced, because an earlier release may run it.
+// stoppedSources judges this node, too, by the level that it has announced, because an earlier release may run it.
 func stoppedSources(store odb.Store) databaseSources {
-	return databaseSources{gate: feature.Gate{
+	return databaseSources{gate: level.Gate{
 		Store: store, OnTrial: true,
-		View:      func(string) (member.View, bool) { return member.View{}, false },
 		Witnesses: func() ([]replica.Witness, error) { return nil, nil },
 	}}
 }
@@ -56,7 +54,7 @@ func HandleBackups(mux *http.ServeMux, settings config.Config) {
 
 // mayIncludeDatabases is false until the upgrade is complete, because the previous release rejects the part.
 func (j backupJob) mayIncludeDatabases(ctx context.Context) (bool, error) {
-	err := j.databases.gate.Require(ctx, feature.SafeDefaults, "the backup")
+	err := j.databases.gate.RequireUpgraded(ctx, "the backup")
 	if odb.KindOf(err) == odb.Invalid {
 		return false, nil
 	}

@@ -19,7 +19,7 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 	"signalbox.internal/odb/sqliteuri"
@@ -64,7 +64,7 @@ func stoppedNode(t *testing.T, upgraded bool) (dir string) {
 	check(t, err)
 	check(t, store.EnrolMember(ctx, odb.Member{ID: identity.ID(), Name: "a"}))
 	if upgraded {
-		check(t, feature.Announce(ctx, store, identity.ID()))
+		check(t, level.Announce(ctx, store, identity.ID()))
 	}
 	connection := odb.Change{Op: odb.Create, Kind: "outgoing", Name: "shop", Spec: []byte(`{"type":"sql","driver":"sqlite","database":"shop.db"}`)}
 	_, err = store.Apply(ctx, odb.ChangeSet{Actor: odb.Actor{Name: "ada", Source: "cli"}, Changes: []odb.Change{connection}})

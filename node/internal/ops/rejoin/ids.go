@@ -5,7 +5,6 @@ import (
 	"errors"
 	"slices"
 
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb" //nolint:depguard // a superseded replica is always a SQLite file
 )
@@ -51,9 +50,6 @@ func (m *merger) mergeIDs(ctx context.Context) error {
 		}
 		if page = slices.DeleteFunc(page, func(id sqldb.MessageID) bool { return found[id.Hash] != 0 }); len(page) == 0 {
 			continue
-		}
-		if err := m.Features().Require(ctx, feature.MergedIDs, "the merge"); err != nil {
-			return err
 		}
 		if err := m.withIDs(func(s idStore) error { return s.ImportMessageIDs(ctx, page) }); err != nil {
 			return err

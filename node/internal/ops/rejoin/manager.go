@@ -14,7 +14,6 @@ import (
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/storage/durable"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/storage/lastgood"
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/internal/storage/pause"
@@ -45,7 +44,6 @@ type Manager struct {
 	Audit      *audit.Writer
 	Letters    *deadletter.Store
 	Reconciler *reconcile.Reconciler
-	Features   func() feature.Gate
 	Nodes      *peer.Nodes
 	Replica    func() *replica.Store // may return nil
 	Announce   func(context.Context) // has the other nodes reload accounts and tokens

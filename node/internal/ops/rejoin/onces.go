@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/runtime/outcomes"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/odb"
 )
 
@@ -43,9 +42,6 @@ func (m *merger) mergeOnces(ctx context.Context) error {
 		}
 		if len(steps) == 0 {
 			continue
-		}
-		if err := m.Features().Require(ctx, feature.Outcomes, "the merge"); err != nil {
-			return err
 		}
 		if err := m.runOnce(ctx, steps); err != nil {
 			return err

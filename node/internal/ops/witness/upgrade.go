@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/ops/rolling"
 	"signalbox.internal/node/internal/platform/binstore"
-	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/odb/replica"
 )
@@ -28,7 +28,7 @@ func (w *Witness) newMember(p Program, trust cluster.PeerConfig) *rolling.Member
 		ID: w.identity.ID(), Version: p.Version, Witness: true, Binaries: p.Binaries, Process: p.Process, Store: w.store, Log: w.log,
 		Active:   func() bool { return true },
 		Problems: func(context.Context) map[string]string { return nil },
-		Announce: func(ctx context.Context) error { return feature.Announce(ctx, w.store, w.identity.ID()) },
+		Announce: func(ctx context.Context) error { return level.Announce(ctx, w.store, w.identity.ID()) },
 		Fetch:    rolling.FetchFrom(func() cluster.PeerConfig { return trust }, w.views),
 	})
 }

@@ -22,7 +22,7 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/datadir"
-	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/node/internal/storage/raftgroup"
 	"signalbox.internal/odb"
 )
@@ -229,15 +229,15 @@ func (w *Witness) follow(ctx context.Context) error {
 	}
 }
 
-// announce records the witness's features: its replica decodes definitions as a node's does.
+// announce records the witness's level: its replica decodes definitions as a node's does.
 func (w *Witness) announce(ctx context.Context) {
 	if w.upgrades.OnTrial() {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, lookEvery)
 	defer cancel()
-	if err := feature.Announce(ctx, w.store, w.identity.ID()); err != nil {
-		w.log.DebugContext(ctx, "cannot record features in the ODB", "error", err)
+	if err := level.Announce(ctx, w.store, w.identity.ID()); err != nil {
+		w.log.DebugContext(ctx, "cannot record the release in the ODB", "error", err)
 	}
 }
 

@@ -50,7 +50,7 @@ type Config struct {
 	Profile cluster.Profile
 	// Report is what this node says of itself to the ODB; Gossip is filled in.
 	Report func() odb.MemberReport
-	// Announce records this node's features in the ODB after each report; it may be nil.
+	// Announce records this node's release in the ODB after each report; it may be nil.
 	Announce func(ctx context.Context) error
 	// Meta is what it says by gossip, asked several times a second.
 	Meta func() cluster.Meta

@@ -53,7 +53,6 @@ type Declaration struct {
 	Name      string // a final * stands for any suffix, such as an ID
 	Owner     string // the package that writes it
 	Encrypted bool   // at rest; true for all cursors
-	Feature   string // the capability that every member must support before the first write; "" for none
 	Restore   OnRestore
 	Rejoin    OnRejoin
 }
@@ -93,9 +92,6 @@ func chunked(l layout, d Declaration) Chunked { return Chunked{head: mark(d), la
 func cursor(d Declaration) Cursor {
 	d.Kind = KindCursor
 	d.Encrypted = true
-	if d.Feature == "" {
-		d.Feature = durableMessages
-	}
 	table = append(table, d)
 	return Cursor{name: d.Name}
 }

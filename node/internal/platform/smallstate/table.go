@@ -1,15 +1,6 @@
 package smallstate
 
-// The names of capabilities in storage/feature, which is in a higher layer.
-const (
-	durableMessages = "durable messages"
-	origins         = "the record of promotions"
-	outcomes        = "the settling of outcomes"
-	workflowRepair  = "the repair of workflow runs"
-	safeDefaults    = "a feature of Signalbox 1.1"
-)
-
-// Marks are not encrypted. By default they require no feature, and are [Retained] and [Discarded].
+// Marks are not encrypted. By default they are [Retained] and [Discarded].
 var (
 	// AlertState holds the incidents and mutes.
 	AlertState = chunked(digestLayout, Declaration{Name: "alerts", Owner: "ops/alerts"})
@@ -36,19 +27,19 @@ var (
 	// EncryptedRevision is the revision up to which no credential is stored in plaintext.
 	EncryptedRevision = mark(Declaration{Name: "credentials_sealed", Owner: "platform/security"})
 	// ResultsRetainedSince is the time from which failed messages retain the results of ctx.once.
-	ResultsRetainedSince = mark(Declaration{Name: "once_retained_since", Owner: "runtime/outcomes", Feature: outcomes})
+	ResultsRetainedSince = mark(Declaration{Name: "once_retained_since", Owner: "runtime/outcomes"})
 	// FormerWorkflows lists the former or the later names of a workflow whose runs were moved, by a digest.
-	FormerWorkflows = mark(Declaration{Name: "workflow_names_*", Owner: "runtime/workflow", Feature: workflowRepair})
+	FormerWorkflows = mark(Declaration{Name: "workflow_names_*", Owner: "runtime/workflow"})
 	// LostChanges was written when the ODB last lost changes other than by a restore. After a rescue it holds its ID.
 	LostChanges = mark(Declaration{Name: "lost_changes", Owner: "runtime/workflow"})
 	// DefaultsAdopted is the revision from which an omitted field means the current default.
-	DefaultsAdopted = mark(Declaration{Name: "defaults_adopted", Owner: "storage/adoption", Feature: safeDefaults})
+	DefaultsAdopted = mark(Declaration{Name: "defaults_adopted", Owner: "storage/adoption"})
 	// KeyHistory lists the IDs of the current and the superseded encryption keys.
 	KeyHistory = mark(Declaration{Name: "superseded_keys", Owner: "storage/durable"})
-	// Features lists the features that a member supports, by its ID.
-	Features = mark(Declaration{Name: "features_*", Owner: "storage/feature"})
-	// MoreFeatures continues [Features].
-	MoreFeatures = mark(Declaration{Name: "feature2_*", Owner: "storage/feature"})
+	// Features lists the features that release 8f45da4 expects of a member, by its ID.
+	Features = mark(Declaration{Name: "features_*", Owner: "storage/level"})
+	// MoreFeatures continues [Features], and ends with the level of the member's release.
+	MoreFeatures = mark(Declaration{Name: "feature2_*", Owner: "storage/level"})
 	// RedisInSync lists the nodes that have every write to the embedded Redis, by a number that follows from the term.
 	RedisInSync = mark(Declaration{Name: "redis_in_sync_*", Owner: "storage/kv/shared"})
 	// LostAccounts names the accounts that were lost with an earlier ODB.
@@ -60,9 +51,9 @@ var (
 	// RemovedBuffers lists the backlogs of readings that have left the cluster with their nodes.
 	RemovedBuffers = cursor(Declaration{Name: "removed-buffers", Owner: "ops/health"})
 	// Origins is the journal of promotions.
-	Origins = cursor(Declaration{Name: "origins", Owner: "ops/project", Feature: origins})
+	Origins = cursor(Declaration{Name: "origins", Owner: "ops/project"})
 	// Verifications holds the results of verifying promotions.
-	Verifications = cursor(Declaration{Name: "verifications", Owner: "ops/project", Feature: origins})
+	Verifications = cursor(Declaration{Name: "verifications", Owner: "ops/project"})
 	// MergedSteps lists the completed steps of merging superseded replicas.
 	MergedSteps = cursor(Declaration{Name: "rejoin/merged", Owner: "ops/rejoin"})
 	// OAuthGrant holds the tokens of a security definition, by its ID.
@@ -86,7 +77,7 @@ var (
 	// SecretHistory lists earlier values of secrets, so that they stay masked.
 	SecretHistory = cursor(Declaration{Name: "secret-history", Owner: "runtime/secrets"})
 	// PinnedSettings lists the fields in which a migration has stored a former default.
-	PinnedSettings = cursor(Declaration{Name: "pinned-settings", Owner: "storage/adoption", Feature: safeDefaults})
+	PinnedSettings = cursor(Declaration{Name: "pinned-settings", Owner: "storage/adoption"})
 	// TokenDetails holds the details of access tokens.
 	TokenDetails = cursor(Declaration{Name: "access/tokens", Owner: "storage/credential"})
 	// SpentTokens lists the tokens that a renewal has replaced.
@@ -111,7 +102,7 @@ var (
 	LastArrival = cursor(Declaration{Name: "arrival/*", Owner: "traffic/consumer"})
 )
 
-// Leases are not encrypted, require no feature, and are [Expired] and [Discarded].
+// Leases are not encrypted, and are [Expired] and [Discarded].
 var (
 	// AlertLease is held by the node that delivers notifications.
 	AlertLease = lease(Declaration{Name: "alerts", Owner: "ops/alerts"})

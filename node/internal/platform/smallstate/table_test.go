@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"signalbox.internal/node/internal/platform/smallstate"
-	"signalbox.internal/node/internal/storage/feature"
 )
 
 // Older nodes in a mixed cluster use these names, so none may change.
@@ -33,14 +32,6 @@ func TestStoredNames(t *testing.T) {
 		slices.Sort(got)
 		if want := strings.Split(names, ","); !slices.Equal(got, want) {
 			t.Errorf("%ss:\n got %q\nwant %q", kind, got, want)
-		}
-	}
-}
-
-func TestRequiredFeaturesExist(t *testing.T) {
-	for _, d := range smallstate.All() {
-		if !slices.Contains([]string{"", feature.DurableMessages, feature.Origins, feature.Outcomes, feature.WorkflowRepair, feature.SafeDefaults}, d.Feature) {
-			t.Errorf("%s %s requires %q, which is not a capability that the node checks for records", d.Kind, d.Name, d.Feature)
 		}
 	}
 }

@@ -89,7 +89,7 @@ func (d *Deployer) check(ctx context.Context, snap *odb.Snapshot, src Source, ou
 			out.Errors = append(out.Errors, engine.Message{File: s.File, Line: s.Line, Column: s.Column, Text: err.Error()})
 		}
 	}
-	if out.Errors = append(out.Errors, d.admitChecked(ctx, out.Services)...); len(out.Errors) > 0 {
+	if len(out.Errors) > 0 {
 		return nil
 	}
 	out.Changes, _, err = planServices(snap, []odb.Package{pkg})

@@ -23,8 +23,6 @@ type world struct {
 	manager  *deploy.Manager
 	invoker  *service.Invoker
 	problems []odb.Problem
-
-	noWorkflows error // the response of the version gate
 }
 
 func newWorld(t testing.TB, compiled ...service.Module) *world {
@@ -46,8 +44,7 @@ func newWorld(t testing.TB, compiled ...service.Module) *world {
 	w.invoker = service.NewInvoker(service.Config{Registry: reg, Host: host})
 	w.deployer, w.manager, err = deploy.New(deploy.Config{
 		Store: store, Engines: deploy.Engines{"typescript": engine}, Registry: reg, Compiled: compiled,
-		Changed:        func(context.Context, int64) error { w.reconcile(); return nil },
-		AdmitWorkflows: func(context.Context, bool) error { return w.noWorkflows },
+		Changed: func(context.Context, int64) error { w.reconcile(); return nil },
 	})
 	if err != nil {
 		t.Fatal(err)

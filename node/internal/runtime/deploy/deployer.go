@@ -30,12 +30,8 @@ type Config struct {
 	Generate Generator
 	// Changed is told of each new revision and returns when this node runs it.
 	Changed func(ctx context.Context, revision int64) error
-	// Admit rejects changes that another member's release does not support. It may be nil.
-	Admit func(ctx context.Context, changes []odb.Change) error
-	// AdmitIntegrations does the same for code that imports the integration module; see [AdmitImports]. It may be nil.
-	AdmitIntegrations func(ctx context.Context, level int) error
-	// AdmitWorkflows does the same for a package with a workflow. It may be nil.
-	AdmitWorkflows func(ctx context.Context, declaresSignals bool) error
+	// RequireUpgraded returns an error until every member runs this release. It may be nil.
+	RequireUpgraded func(ctx context.Context, usedBy string) error
 	// Check rejects the changes of a deployment whose packages are stored. It may be nil.
 	Check func(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) error
 	// Seal encrypts the secrets of a spec, given the stored one or nil. Packages with a user-conf folder require it.
@@ -56,15 +52,13 @@ type Deployer struct {
 	code    *Cache
 	modules *modules
 	changed func(ctx context.Context, revision int64) error
-	admit   func(ctx context.Context, changes []odb.Change) error
 	peers   Peers
 	log     *slog.Logger
 
-	admitIntegrations func(ctx context.Context, level int) error
-	admitWorkflows    func(ctx context.Context, declaresSignals bool) error
-	checkChanges      func(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) error
-	needed            Needed
-	seal              func(kind, name string, spec, current odb.Spec) error
+	requireUpgraded func(ctx context.Context, usedBy string) error
+	checkChanges    func(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) error
+	needed          Needed
+	seal            func(kind, name string, spec, current odb.Spec) error
 }
 
 // New returns the deployer of a node and the manager that makes the node's
@@ -81,7 +75,7 @@ func New(cfg Config) (*Deployer, *Manager, error) {
 	}
 	return &Deployer{
 		store: cfg.Store, code: cfg.Cache, modules: mods, changed: cfg.Changed, peers: cfg.Peers, log: log,
-		admit: cfg.Admit, admitIntegrations: cfg.AdmitIntegrations, admitWorkflows: cfg.AdmitWorkflows, needed: cfg.Needed,
+		requireUpgraded: cfg.RequireUpgraded, needed: cfg.Needed,
 		checkChanges: cfg.Check, seal: cfg.Seal,
 	}, m, nil
 }
@@ -149,7 +143,7 @@ func (d *Deployer) Deploy(ctx context.Context, req Request) (Result, error) {
 			return Result{}, err
 		}
 	}
-	if err := cmp.Or(d.admitEngines(ctx, pkgs), AdmitImports(ctx, req.Sources, d.admitIntegrations)); err != nil {
+	if err := AdmitIntegrations(ctx, req.Sources, d.requireUpgraded); err != nil {
 		return Result{}, err
 	}
 	if err := d.store.PutPackages(ctx, pkgs); err != nil {
@@ -207,7 +201,7 @@ func (d *Deployer) prepare(ctx context.Context, src Source, by string) (prepared
 	if m, ok := mod.Module().(interface{ Warnings() []engine.Message }); ok {
 		p.warnings = append(src.ignoredPython(), m.Warnings()...)
 	}
-	return p, d.admitModule(ctx, mod.Module())
+	return p, nil
 }
 
 // activate makes the packages' services the ones in force.

@@ -25,63 +25,21 @@ func (engines Engines) configure(snap *odb.Snapshot) {
 // Engine returns the name of the engine that runs the package.
 func (s Source) Engine() string { return engine.Of(s.Files) }
 
-// admitEngines asks the version gate before a Python package is stored or sent to other nodes.
-// An older node would otherwise report it as a TypeScript package without sources.
-func (d *Deployer) admitEngines(ctx context.Context, pkgs []odb.Package) error {
-	for _, p := range pkgs {
-		if p.Engine != engine.Python || d.admit == nil {
-			continue
-		}
-		spec, err := odb.Encode(&odb.ServiceSpec{Engine: p.Engine, Package: p.Name, Hash: p.Hash})
-		if err != nil {
-			return err
-		}
-		return d.admit(ctx, []odb.Change{{Op: odb.Create, Kind: "service", Name: p.Services[0], Spec: spec}})
-	}
-	return nil
-}
+var importsThisSDK = regexp.MustCompile(`\bsdkLevel3\b`)
 
-var (
-	importsIntegration = regexp.MustCompile(`\b(from|import|require)[\s(]*["']@signalbox/sdk/integration["']`)
-	setsListedOrder    = regexp.MustCompile(`\border:\s*["']listed["']`)
-	setsLevelTwo       = regexp.MustCompile(`\bsdkLevel2\b`)
-	setsLevelThree     = regexp.MustCompile(`\bsdkLevel3\b`)
-)
-
-// AdmitImports calls admit, unless that is nil, if a package imports the integration module, which older nodes lack.
-// level is the highest that these packages require: 0, 1 for the listed order of targets, or their sdkLevel.
-func AdmitImports(ctx context.Context, sources []Source, admit func(ctx context.Context, level int) error) error {
-	var levels []int
-	for _, s := range sources {
-		if s.codeMatches(importsIntegration) {
-			levels = append(levels, s.integrationLevel())
-		}
-	}
-	if admit == nil || len(levels) == 0 {
+// AdmitIntegrations rejects the code that this release generates until the upgrade is complete, because the previous
+// release cannot compile it. requireUpgraded may be nil.
+func AdmitIntegrations(ctx context.Context, sources []Source, requireUpgraded func(ctx context.Context, usedBy string) error) error {
+	if requireUpgraded == nil || !slices.ContainsFunc(sources, Source.IsOfThisRelease) {
 		return nil
 	}
-	return admit(ctx, slices.Max(levels))
+	return requireUpgraded(ctx, "the integration")
 }
 
 // IsOfThisRelease reports whether this release has generated the code of an integration, edited or not.
-func (s Source) IsOfThisRelease() bool { return s.codeMatches(setsLevelThree) }
-
-func (s Source) integrationLevel() int {
-	switch {
-	case s.IsOfThisRelease():
-		return 3
-	case s.codeMatches(setsLevelTwo):
-		return 2
-	case s.codeMatches(setsListedOrder):
-		return 1
-	}
-	return 0
-}
-
-// codeMatches reports whether a TypeScript or JavaScript file of the package matches a pattern.
-func (s Source) codeMatches(pattern *regexp.Regexp) bool {
+func (s Source) IsOfThisRelease() bool {
 	for name, content := range s.Files {
-		if slices.Contains([]string{".ts", ".mts", ".js", ".mjs"}, path.Ext(name)) && pattern.Match(content) {
+		if slices.Contains([]string{".ts", ".mts", ".js", ".mjs"}, path.Ext(name)) && importsThisSDK.Match(content) {
 			return true
 		}
 	}

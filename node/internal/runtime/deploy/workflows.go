@@ -8,7 +8,6 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/runtime/engine"
-	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/shellword"
 )
@@ -78,27 +77,4 @@ func (d *Deployer) removalWarnings(ctx context.Context, changes []odb.Change) (w
 		warnings = append(warnings, engine.Message{Text: text})
 	}
 	return warnings
-}
-
-// admitModule rejects a module with a workflow unless every member supports workflows.
-func (d *Deployer) admitModule(ctx context.Context, m service.Module) error {
-	if d.admitWorkflows == nil || !slices.ContainsFunc(m.Services(), func(s service.Service) bool { return s.Spec().Workflow != nil }) {
-		return nil
-	}
-	return d.admitWorkflows(ctx, slices.ContainsFunc(m.Services(), func(s service.Service) bool { return declaresSignals(s.Spec().Workflow) }))
-}
-
-func declaresSignals(w *service.WorkflowSpec) bool { return w != nil && w.Signals != nil }
-
-// admitChecked is admitModule for a check, which also works without the ODB.
-func (d *Deployer) admitChecked(ctx context.Context, services []engine.CheckedService) []engine.Message {
-	i := slices.IndexFunc(services, func(s engine.CheckedService) bool { return s.Workflow != nil })
-	if i < 0 || d.admitWorkflows == nil {
-		return nil
-	}
-	err := d.admitWorkflows(ctx, slices.ContainsFunc(services, func(s engine.CheckedService) bool { return declaresSignals(s.Workflow) }))
-	if err == nil || odb.KindOf(err) == odb.Unavailable {
-		return nil
-	}
-	return []engine.Message{{File: services[i].File, Line: services[i].Line, Column: services[i].Column, Text: err.Error()}}
 }

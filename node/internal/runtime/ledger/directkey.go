@@ -17,8 +17,6 @@ func (l *Ledger) setDirectKey(a *attempt, input []byte) {
 	former := key(cmp.Or(root.RepeatID, root.CID))
 	repeated := root.RepeatID != "" || root.Identity.Repeatable
 	switch m := root.Message; {
-	case m != nil && l.cfg.Mixed != nil && l.cfg.Mixed():
-		a.key = former
 	case m != nil:
 		a.key = key(cmp.Or(root.Identity.Channel, a.channelID), m.ID)
 		repeated = true // a source need not mark its redeliveries

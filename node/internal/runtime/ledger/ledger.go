@@ -43,13 +43,9 @@ type Config struct {
 	Messages func() *messagelog.Log
 	Snapshot func() *odb.Snapshot
 	ODBDown  func() bool // without I/O
-	Mixed    func() bool // whether a member derives the keys of runs from correlation IDs; can be nil
 	Alone    func() bool // whether the cluster has no other node
 	Now      func() time.Time
 	Log      *slog.Logger
-
-	// LacksWriteLog reports whether a member does not log the keys that it writes. It can be nil.
-	LacksWriteLog func() bool
 
 	// Targets and RestoredAt are as in [memory.Config].
 	Targets    func(ctx context.Context, hash string) ([]memory.Target, error)

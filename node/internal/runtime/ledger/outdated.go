@@ -231,7 +231,7 @@ func (l *Ledger) outdated(ctx context.Context, c *service.Call, args json.RawMes
 	own := a.positionOf(math.MaxUint32) // the records of one message do not outdate each other
 	own.micros = cmp.Or(in.After, own.micros)
 	out := outdatedKeys{Indexes: []int{}}
-	if !a.watched || l.hasOlderMember() {
+	if !a.watched {
 		last, _, err := l.lastWriter(ctx, a.integration, a.ID)
 		if err != nil {
 			return nil, unavailable(err)
@@ -263,7 +263,7 @@ func (l *Ledger) LastWrite(ctx context.Context, integration string) (last time.T
 	if err != nil {
 		return last, false, false, err
 	}
-	if !logged || l.hasOlderMember() {
+	if !logged {
 		last, found, err = l.lastWriter(ctx, integration, "")
 		return last, found, logged, err
 	}

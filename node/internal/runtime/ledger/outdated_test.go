@@ -84,20 +84,6 @@ func TestWritesAreLoggedWhileInputIsUnresolved(t *testing.T) {
 	}
 }
 
-func TestUnloggedWritesAreUncertain(t *testing.T) {
-	r := newRig(t)
-	r.ledger.cfg.LacksWriteLog = func() bool { return true }
-	r.failFile("1")
-	r.wantOutdated("1", "{[] false}", "a")
-	r.loadFile("2", "b")
-	r.failFile("3")
-	r.wantOutdated("1", "{[] true}", "a")
-
-	r.ledger.cfg.LacksWriteLog = nil
-	r.wantOutdated("1", "{[] true}", "a")
-	r.wantOutdated("3", "{[] false}", "a", "b")
-}
-
 func TestCompactionRetainsTheLatestKeys(t *testing.T) {
 	r := newRig(t)
 	r.failFile("1")

@@ -28,7 +28,7 @@ func (l *Ledger) predatesRestore(ctx context.Context, at time.Time) (bool, error
 func (t *tenure) watchAfterRestore(ctx context.Context, service string) error {
 	l := t.ledger
 	isFirst, err := l.predatesRestore(ctx, time.UnixMicro(t.inherited).Add(-ageReserve))
-	if !isFirst || l.hasOlderMember() {
+	if !isFirst {
 		return err
 	}
 	t.stored.Unlogged = unloggedBatch{} // it was only running during the backup, and older input needs a decision anyway

@@ -61,7 +61,7 @@ func (l *Ledger) openTenure(ctx context.Context, integration string, held *lease
 		stored:  ageState{Unlogged: previous.Unlogged},
 	}
 	t.last = t.lateAge()
-	if previous.Opened == 0 || l.hasOlderMember() {
+	if previous.Opened == 0 {
 		return t, nil
 	}
 	err := l.storeWatch(ctx, integration, watchStart{gapLimit: previous.Opened, written: t.written, lost: previous.Buffered})

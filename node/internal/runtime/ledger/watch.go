@@ -29,12 +29,10 @@ type watchStart struct {
 	lost      int64  // the highest age of a run whose logged keys may be lost, or 0
 }
 
-func (l *Ledger) hasOlderMember() bool { return l.cfg.LacksWriteLog != nil && l.cfg.LacksWriteLog() }
-
 // startWatch makes the runs of an integration log their writes, because the attempt's input may be attempted again.
 // If that fails, a resend of the input finds that its keys cannot be compared.
 func (l *Ledger) startWatch(ctx context.Context, a *attempt) {
-	if a.turn == nil || l.hasOlderMember() {
+	if a.turn == nil {
 		return
 	}
 	start := watchStart{service: a.Service, exceptRun: a.ID, gapLimit: a.turn.oldestAge() - 1}

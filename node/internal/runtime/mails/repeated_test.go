@@ -204,16 +204,22 @@ func TestRedeliveryByASourceWithoutEntries(t *testing.T) {
 	}
 }
 
+var errNoQuorum = errors.New("no quorum")
+
+type readOnlyODB struct{ outcomes.Database }
+
+func (readOnlyODB) ChangeOnces(context.Context, []odb.OnceChange) error { return errNoQuorum }
+
 func TestUnconfirmedMailAfterAStartWithoutTheODB(t *testing.T) {
 	for name, hasReachedODB := range map[string]bool{"first start": false, "restart": true} {
 		t.Run(name, func(t *testing.T) {
 			b := newInbox(t)
 			online, offline := b.cfg, b.cfg
-			offline.Admit = func(context.Context) error { return errors.New("no quorum") }
-			offline.AdmitGroups = offline.Admit
+			offline.ODB = readOnlyODB{online.ODB}
+			offline.RequireUpgraded = func(context.Context, string) error { return errNoQuorum }
 			first := offline
 			if hasReachedODB {
-				first.AdmitGroups = online.AdmitGroups
+				first.RequireUpgraded = online.RequireUpgraded
 			}
 			b.store = outcomes.New(first)
 			b.deliver("").mail("a", unconfirmed).end(true)

@@ -3,7 +3,6 @@ package outcomes
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -65,9 +64,6 @@ func isClaim(key string) bool { return strings.HasPrefix(key, claimPrefix) }
 
 // ReadClaim returns the claim with a key. After an error, the call must not run.
 func (s *Store) ReadClaim(ctx context.Context, key string) (*Claim, error) {
-	if admitted, err := s.admitEncryption(ctx); !admitted {
-		return nil, cmp.Or(err, errors.New("a member of the cluster cannot read encrypted records"))
-	}
 	o, err := s.read(ctx, claimPrefix+key)
 	if err != nil {
 		return nil, err

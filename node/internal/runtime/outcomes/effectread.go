@@ -36,7 +36,7 @@ func (t *Tracker) Read(ctx context.Context, key string) (*Effect, error) {
 	s := t.store
 	var o odb.Once
 	err := s.briefly(ctx, func(ctx context.Context) error {
-		if err := s.admitGroups(ctx); err != nil {
+		if _, err := s.isUpgraded(ctx); err != nil {
 			return err
 		}
 		var err error
@@ -74,19 +74,11 @@ func (t *Tracker) ReadGroup(ctx context.Context, prefix string) (map[string]*Eff
 }
 
 // IsUpgraded reports whether this node has learned from the ODB that every member supports [Tracker.ReadGroup].
-func (t *Tracker) IsUpgraded() bool { return t.store.readsGroups.Load() }
+func (t *Tracker) IsUpgraded() bool { return t.store.upgraded.Load() }
 
 // HasLocal reports whether this node has an effect with a prefix that the ODB does not have yet.
 func (t *Tracker) HasLocal(prefix string) bool {
 	return len(t.store.outbox.withPrefix(effectPrefix+prefix)) > 0
-}
-
-func (s *Store) admitGroups(ctx context.Context) error {
-	if s.cfg.AdmitGroups == nil {
-		return nil
-	}
-	_, err := admitOnce(ctx, &s.readsGroups, s.cfg.AdmitGroups)
-	return err
 }
 
 // Undecided returns the effects on a connection whose outcome is unknown, oldest first. It needs the ODB.

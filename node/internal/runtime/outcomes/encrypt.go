@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"sync/atomic"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/security"
@@ -23,7 +22,7 @@ type Cipher interface {
 // purpose is the same for all records, because a release moves details to another key.
 const purpose = "unknown outcome"
 
-// confidential is the part of the details that is encrypted once every member can read that.
+// confidential is the part of the details that is encrypted. Earlier releases have stored it in plaintext.
 type confidential struct {
 	Keys   []api.BusinessKey `json:"keys,omitempty"`
 	Value  string            `json:"value,omitempty"`  // a digest, from which a short value can be guessed
@@ -77,29 +76,8 @@ func (s *Store) encrypt(o odb.Once, d details) (odb.Once, error) {
 	return o, nil
 }
 
-// admitEncryption reports whether every member can read encrypted records. The error means that this is unknown.
-func (s *Store) admitEncryption(ctx context.Context) (bool, error) {
-	return admitOnce(ctx, &s.encrypts, s.cfg.AdmitEncryption)
-}
-
-// admitOnce asks a gate until it has admitted a format, and remembers that.
-func admitOnce(ctx context.Context, admitted *atomic.Bool, gate func(context.Context) error) (bool, error) {
-	if admitted.Load() {
-		return true, nil
-	}
-	err := gate(ctx)
-	if odb.KindOf(err) == odb.Invalid {
-		return false, nil
-	}
-	if err != nil {
-		return false, err
-	}
-	admitted.Store(true)
-	return true, nil
-}
-
-// Encrypted returns a record as the ODB must store it: encrypted with the current key, unless a member could not
-// read that. A part that this node cannot decrypt is retained.
+// Encrypted returns a record as the ODB must store it: encrypted with the current key.
+// A part that this node cannot decrypt is retained.
 func (s *Store) Encrypted(ctx context.Context, o odb.Once) (odb.Once, error) {
 	if o.State == "" {
 		o.Answer = nil // a replicated ODB logs the whole change
@@ -115,11 +93,6 @@ func (s *Store) Encrypted(ctx context.Context, o odb.Once) (odb.Once, error) {
 	if d.Encrypted == nil && d.isEmpty() {
 		return o, nil
 	}
-	if d.Encrypted == nil {
-		if admitted, err := s.admitEncryption(ctx); !admitted {
-			return o, err
-		}
-	}
 	key, err := s.cfg.Cipher.CurrentKey(ctx)
 	if err != nil {
 		return o, err
@@ -133,12 +106,12 @@ func (s *Store) Encrypted(ctx context.Context, o odb.Once) (odb.Once, error) {
 
 // encryptedLocally is [Store.Encrypted] for the outbox. It needs no ODB, and never loses a record.
 func (s *Store) encryptedLocally(o odb.Once) odb.Once {
-	if r := resultOf(o); r.Result != nil && r.isConfidential() && s.encryptsResults.Load() {
+	if r := resultOf(o); r.Result != nil && r.isConfidential() && s.upgraded.Load() {
 		o, err := s.encryptResult(o, r.Result)
 		s.outbox.report(err)
 		return o
 	}
-	if !s.encrypts.Load() || !mayBeConfidential(o) {
+	if !mayBeConfidential(o) {
 		return o
 	}
 	d := detailsOf(o)

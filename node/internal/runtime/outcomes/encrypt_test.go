@@ -57,7 +57,21 @@ func mustSucceed(t *testing.T, err error) {
 	}
 }
 
-func olderMember(context.Context) error { return odb.Errorf(odb.Invalid, "", "", "a member is older") }
+// plaintextODB stores records unencrypted, as earlier releases did.
+type plaintextODB struct {
+	Database
+	store *Store
+}
+
+func (db plaintextODB) ChangeOnces(ctx context.Context, changes []odb.OnceChange) error {
+	for i, c := range changes {
+		if d := detailsOf(c.To); d.Encrypted != nil {
+			db.store.decrypt(ctx, &d)
+			changes[i].To.Answer = d.encode()
+		}
+	}
+	return db.Database.ChangeOnces(ctx, changes)
+}
 
 // writePins sends the pin to two addresses, and returns how many writes were sent. The first has the given outcome,
 // so an unknown one gets a warning that quotes the second.
@@ -164,7 +178,7 @@ func TestMessageSettingsHideWrittenValues(t *testing.T) {
 			wantWithheld(t, later, admin, outcomeapi.WithheldSettings)
 
 			s := newStore(openODB(t), t.TempDir())
-			s.cfg.ContentRule, s.cfg.AdmitEncryption = hide, olderMember
+			s.cfg.ContentRule, s.cfg.ODB = hide, plaintextODB{s.cfg.ODB, s}
 			writePins(t.Context(), s, service.WriteUnknown)
 			if text := storedText(t, s); strings.Contains(text, pin) {
 				t.Errorf("stored %s", text)
@@ -175,18 +189,17 @@ func TestMessageSettingsHideWrittenValues(t *testing.T) {
 	}
 }
 
-func TestRecordsOfAMixedClusterAreEncryptedByARotation(t *testing.T) {
+func TestPlaintextRecordsAreEncryptedByARotation(t *testing.T) {
 	db, ctx := openODB(t), t.Context()
 	s := newStore(db, t.TempDir())
-	admit := s.cfg.AdmitEncryption
-	s.cfg.AdmitEncryption = olderMember
+	s.cfg.ODB = plaintextODB{db, s}
 	writePins(ctx, s, service.WriteUnknown)
 	released := fmt.Sprintf(`"value":%q,"text":%q`, digest(pin), pin)
 	if text := storedText(t, s); !strings.Contains(text, released) || strings.Contains(text, "encrypted") {
-		t.Fatalf("an older member cannot read %s", text)
+		t.Fatalf("not the form of earlier releases: %s", text)
 	}
 	wantPinFor(t, s)
-	s.cfg.AdmitEncryption = admit
+	s.cfg.ODB = db
 	version := listLost(t, s, 1)[0].Version
 	if changed, _, err := s.Reencrypt(ctx); changed != 2 || err != nil {
 		t.Errorf("encrypted %d records, want 2: %v", changed, err)
@@ -239,14 +252,12 @@ func TestOutboxIsEncryptedAndFollowsARotation(t *testing.T) {
 	down.Close()
 	s := newStore(down, testkit.DataDir(t))
 	ring, _ := useNewRing(t, s, db)
-	_, err := s.admitEncryption(ctx) // as Run did before the ODB failed
-	mustSucceed(t, err)
 	if sent, _ := writePins(ctx, s, service.WriteUnknown); sent != 2 {
 		t.Fatalf("sent %d writes without the ODB, want 2", sent)
 	}
 	wantEncrypted(t, s)
 	old := ring.Primary()
-	_, err = ring.Rotate()
+	_, err := ring.Rotate()
 	mustSucceed(t, err)
 	s.cfg.ODB = db
 	listLost(t, s, 1)

@@ -83,7 +83,7 @@ func (s *Store) encryptResult(o odb.Once, plain []byte) (odb.Once, error) {
 
 // resultKey returns the ID of the key that encrypts results, or "" while a member could not read them.
 func (s *Store) resultKey(ctx context.Context) (string, error) {
-	if admitted, err := admitOnce(ctx, &s.encryptsResults, s.cfg.AdmitResults); !admitted {
+	if upgraded, err := s.isUpgraded(ctx); !upgraded {
 		return "", err
 	}
 	return s.cfg.Cipher.CurrentKey(ctx)

@@ -74,7 +74,7 @@ func TestResultsFollowTheKeys(t *testing.T) {
 	db, ctx := openODB(t), t.Context()
 	s := newStore(db, t.TempDir())
 	ring, store := useNewRing(t, s, db)
-	s.cfg.AdmitResults = olderMember
+	s.cfg.RequireUpgraded = func(context.Context, string) error { return odb.Errorf(odb.Invalid, "", "", "a member is older") }
 	const keys = pageSize + 1
 	for i := range keys {
 		completeOnce(t, s, db, fmt.Sprint("k", i), pinResult)
@@ -82,7 +82,7 @@ func TestResultsFollowTheKeys(t *testing.T) {
 	if o, err := s.get(ctx, "k0"); string(o.Answer) != pinResult {
 		t.Fatalf("an older member would return %s: %v", o.Answer, err)
 	}
-	s.cfg.AdmitResults = func(context.Context) error { return nil }
+	s.cfg.RequireUpgraded = func(context.Context, string) error { return nil }
 	for range 2 { // the first rotation encrypts them
 		old := ring.Primary()
 		_, err := ring.Rotate()

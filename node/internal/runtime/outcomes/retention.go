@@ -44,9 +44,6 @@ func (s *Store) failedFiles(ctx context.Context, log Failures) func(messageRef) 
 // Prune deletes the results and confirmed writes that no unresolved message or open run needs. It spares those of the
 // last week, whose messages may still be queued, and deletes nothing while a node does not respond.
 func (s *Store) Prune(ctx context.Context, log Failures, isOpen func(ctx context.Context, run string) bool) error {
-	if s.admit(ctx) != nil {
-		return nil //nolint:nilerr // nothing is retained in the ODB before the upgrade has finished
-	}
 	if since, err := smallstate.ResultsRetainedSince.Read(ctx, s.cfg.ODB); err == nil && since.Value == "" {
 		if err := smallstate.ResultsRetainedSince.Write(ctx, s.cfg.ODB, s.cfg.Now().Format(time.RFC3339)); err != nil {
 			return err

@@ -34,22 +34,20 @@ type Steps interface {
 	RetryAdvice(run string) error
 }
 
-// Config holds the dependencies of a [Store]. Secrets and AdmitGroups are optional, and so are the rules
-// of a feature that is not used.
+// Config holds the dependencies of a [Store]. Secrets is optional, and so are the rules of a feature that is not used.
 type Config struct {
-	Node  string
-	Dir   string // holds records that the ODB does not have yet; created on demand
-	ODB   Database
-	Admit func(context.Context) error // fails unless every member supports [odb.OnceRecords]
-	Now   func() time.Time
-	Log   *slog.Logger
+	Node string
+	Dir  string // holds records that the ODB does not have yet; created on demand
+	ODB  Database
+	Now  func() time.Time
+	Log  *slog.Logger
 
-	Cipher          Cipher
-	AdmitEncryption func(context.Context) error                  // the error is Invalid while a member cannot read encrypted records
-	AdmitResults    func(context.Context) error                  // likewise for encrypted results of ctx.once
-	ContentRule     func(channel string) workflowapi.ContentRule // also for a job, or for "" if there is neither
+	Cipher      Cipher
+	ContentRule func(channel string) workflowapi.ContentRule // also for a job, or for "" if there is neither
 
-	AdmitGroups func(context.Context) error // likewise for [Tracker.ReadGroup]
+	// RequireUpgraded returns an Invalid error until every member runs this release. Results of ctx.once are then
+	// encrypted, and [Tracker.ReadGroup] finds all effects.
+	RequireUpgraded func(ctx context.Context, usedBy string) error
 
 	Question func(Progress) Question // describes an [Effect] that has stored none
 	Claims   ClaimRules
@@ -65,13 +63,9 @@ type Store struct {
 	changes    groupCommit
 	snapshot   atomic.Pointer[odb.Snapshot]
 	hasDevices atomic.Bool
-	admitted   atomic.Bool
-	encrypts   atomic.Bool // every member can read encrypted records
 	bypassODB  atomic.Bool // a request has failed, so calls do not wait for the ODB until Run reaches it
 	active     sync.Map    // the keys and origins of the device writes of running calls
-
-	readsGroups     atomic.Bool // every member finds effects by the prefix of their keys
-	encryptsResults atomic.Bool // every member can read encrypted results
+	upgraded   atomic.Bool // [Config.RequireUpgraded] has succeeded
 }
 
 // New returns a store.
@@ -103,28 +97,30 @@ func (s *Store) Run(ctx context.Context) error {
 			_, err := s.get(ctx, ReservedPrefix)
 			s.bypassODB.Store(err != nil)
 		}
-		_, _ = s.admitEncryption(ctx)                                 // the outbox needs the result when the ODB is unavailable
-		_, _ = admitOnce(ctx, &s.encryptsResults, s.cfg.AdmitResults) // likewise
-		_ = s.admitGroups(ctx)                                        // likewise
+		_, _ = s.isUpgraded(ctx) // the outbox needs the result when the ODB is unavailable
 		s.outbox.flush(func(c odb.OnceChange) error { return s.change(ctx, c) })
 		backoff.Sleep(ctx, time.Second)
 	}
 	return nil
 }
 
-func (s *Store) admit(ctx context.Context) error {
-	if s.admitted.Load() {
-		return nil
+// isUpgraded reports whether the upgrade is complete, and remembers that. The error means that this is unknown.
+func (s *Store) isUpgraded(ctx context.Context) (bool, error) {
+	if s.upgraded.Load() {
+		return true, nil
 	}
-	err := s.cfg.Admit(ctx)
-	s.admitted.Store(err == nil)
-	return err
+	err := s.cfg.RequireUpgraded(ctx, "the record")
+	if odb.KindOf(err) == odb.Invalid {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	s.upgraded.Store(true)
+	return true, nil
 }
 
 func (s *Store) change(ctx context.Context, changes ...odb.OnceChange) error {
-	if err := s.admit(ctx); err != nil {
-		return err
-	}
 	stored := slices.Clone(changes)
 	for i, c := range changes {
 		var err error
@@ -183,7 +179,7 @@ func (s *Store) put(ctx context.Context, c odb.OnceChange, isNew bool) bool {
 		if err == nil || odb.KindOf(err) == odb.Conflict {
 			return err == nil
 		}
-		isNew = isNew && !s.admitted.Load() // otherwise the change may have been applied
+		isNew = false // the change may have been applied
 	}
 	c.To = s.encryptedLocally(c.To)
 	s.outbox.put(c, isNew)

@@ -32,10 +32,9 @@ func openODB(t *testing.T) *sqldb.DB {
 }
 
 func newStore(db Database, dir string) *Store {
-	admit := func(context.Context) error { return nil }
 	return New(Config{
-		Node: "n", Dir: dir, ODB: db, Now: time.Now, Log: slog.New(slog.DiscardHandler), Admit: admit,
-		Cipher: durable.New(durable.Config{Ring: sharedRing()}), AdmitEncryption: admit, AdmitResults: admit,
+		Node: "n", Dir: dir, ODB: db, Now: time.Now, Log: slog.New(slog.DiscardHandler),
+		Cipher: durable.New(durable.Config{Ring: sharedRing()}), RequireUpgraded: func(context.Context, string) error { return nil },
 		ContentRule: func(string) workflowapi.ContentRule { return workflowapi.ContentRule{} },
 	})
 }

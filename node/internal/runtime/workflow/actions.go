@@ -28,7 +28,7 @@ type action struct {
 }
 
 // Act applies one of the actions of packages api and workflows to each run, in the name of an account. It returns
-// an error only if the request is invalid, or a member does not support it.
+// an error only if the request is invalid.
 func (m *Runner) Act(ctx context.Context, name, account string, request workflowapi.WorkflowAction) ([]workflowapi.WorkflowOutcome, error) {
 	a := action{WorkflowAction: request, name: name, account: account, names: &nameRecorder{}}
 	a.SignalID = cmp.Or(a.SignalID, odb.NewID())
@@ -44,11 +44,6 @@ func (m *Runner) Act(ctx context.Context, name, account string, request workflow
 	if a.To != "" && m.deployed(a.To) == "" {
 		return nil, odb.Errorf(odb.Invalid, name+" runs", "", "no workflow %.200q is deployed", a.To)
 	}
-	if a.isRepair() && m.cfg.AdmitRepair != nil {
-		if err := m.cfg.AdmitRepair(ctx); err != nil {
-			return nil, err
-		}
-	}
 	outcomes := make([]workflowapi.WorkflowOutcome, len(a.Runs))
 	var g errgroup.Group
 	g.SetLimit(16) // concurrent changes share transactions
@@ -61,9 +56,8 @@ func (m *Runner) Act(ctx context.Context, name, account string, request workflow
 	return outcomes, g.Wait()
 }
 
-// isRepair reports whether the action stores something that earlier releases would misread.
-func (a action) isRepair() bool {
-	return a.To != "" || a.name == workflowapi.Rerun || a.name == workflowapi.Close || a.name == workflowapi.Extend
+var actionNames = []string{
+	workflowapi.RunRetry, workflowapi.RunSettle, workflowapi.RunCancel, workflowapi.RunResume, workflowapi.RunMigrate, workflowapi.Rerun, workflowapi.Close, workflowapi.Extend,
 }
 
 func (a action) validate() error {
@@ -78,7 +72,7 @@ func (a action) validate() error {
 		return errors.New("give either the result, if the step happened, or the reason to fail it, if it did not")
 	case a.name == workflowapi.Extend && a.Until.IsZero():
 		return errors.New("until is required: the new deadline")
-	case !a.isRepair() && !slices.Contains([]string{workflowapi.RunRetry, workflowapi.RunSettle, workflowapi.RunCancel, workflowapi.RunResume, workflowapi.RunMigrate}, a.name):
+	case !slices.Contains(actionNames, a.name):
 		return errors.New("there is no such action")
 	}
 	return checkValue("the result", a.Result)

@@ -279,9 +279,8 @@ func TestClosingReachesChildrenButNotTheirUnknownOutcomes(t *testing.T) {
 	}
 }
 
-func TestPatternsNeedEveryMember(t *testing.T) {
-	m := &Runner{cfg: Config{AdmitPatterns: func(context.Context) error { return odb.Errorf(odb.Invalid, "", "", "upgrade b") }}}
-	for text, gated := range map[string]bool{
+func TestPatternsRaiseTheFormat(t *testing.T) {
+	for text, want := range map[string]bool{
 		`{"steps":[{"name":"a","service":"s"}]}`:              false,
 		`{"wait":{"names":["a"]}}`:                            false,
 		`{"sleep":"-1s"}`:                                     false,
@@ -292,9 +291,8 @@ func TestPatternsNeedEveryMember(t *testing.T) {
 		var q request
 		json.Unmarshal([]byte(text), &q)
 		r := newTestRun()
-		obstacle, _ := m.admitRequest(t.Context(), r, q)
-		if err := r.accept(q); err != nil || (obstacle != nil) != gated || (r.Format == formatPatterns) != gated {
-			t.Errorf("%s: got %+v, format %d, %v; want it gated: %t", text, obstacle, r.Format, err, gated)
+		if err := r.accept(q); err != nil || (r.Format == formatPatterns) != want {
+			t.Errorf("%s: got format %d, %v; want the format of patterns: %t", text, r.Format, err, want)
 		}
 	}
 }

@@ -91,9 +91,6 @@ type earlyCounts struct {
 
 // admitEarlyRun counts a new record of early signals, unless the workflow has reached its limit.
 func (m *Runner) admitEarlyRun(ctx context.Context, workflow string) (bool, error) {
-	if err := m.admitPatterns(ctx); err != nil {
-		return false, err
-	}
 	c := &m.early
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -154,7 +154,7 @@ func (x *execution) advance(r *run) error {
 		}
 		q, obstacle, err := x.replay(x.accepting, r, r.Hash)
 		if obstacle == nil && err == nil {
-			obstacle, err = x.admitRequest(x.accepting, r, q)
+			obstacle = x.checkChildren(q)
 		}
 		if err != nil {
 			return err

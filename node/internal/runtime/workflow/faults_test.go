@@ -31,8 +31,6 @@ type faultyStore struct {
 	after, crash bool
 }
 
-func (s *faultyStore) AdmitWorkflows(context.Context) error { return nil }
-
 func (s *faultyStore) crashed() bool { return s.crash && s.countdown.Load() <= 0 }
 
 func (s *faultyStore) ChangeWorkflowRuns(ctx context.Context, changes []odb.WorkflowChange) ([]bool, error) {

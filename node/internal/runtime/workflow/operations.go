@@ -137,7 +137,7 @@ func (m *Runner) admitStart(ctx context.Context, bytes int) error {
 
 // admit returns an error if the cluster cannot store a new run or signal now.
 func (m *Runner) admit(ctx context.Context, bytes int) error {
-	err := cmp.Or(m.cfg.Store.AdmitWorkflows(ctx), m.cfg.Store.CheckSpace(ctx, int64(bytes+rowBytes)))
+	err := m.cfg.Store.CheckSpace(ctx, int64(bytes+rowBytes))
 	if _, low := errors.AsType[*odb.LowDisk](err); low {
 		return capacityError("the ODB's disk is nearly full")
 	} else if err != nil {
@@ -228,7 +228,7 @@ func operationError(what string, err error) *service.Error {
 		e.Message, e.Cause = fmt.Sprintf("%s: %v; repeat it with the same ID", what, errUnconfirmed), err
 		e.Details = map[string]any{"outcome": "unknown"}
 	case odb.KindOf(err) == odb.Unavailable:
-		e.Message, e.Cause = what+": the ODB is unavailable, or a member does not support workflows yet; try again later", err
+		e.Message, e.Cause = what+": the ODB is unavailable; try again later", err
 	case full:
 		e.Message += "; try again later"
 	case odb.KindOf(err) == odb.NotFound:

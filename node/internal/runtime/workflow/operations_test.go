@@ -12,8 +12,6 @@ import (
 // storeAtReserve has only the disk's reserve left.
 type storeAtReserve struct{ Store }
 
-func (storeAtReserve) AdmitWorkflows(context.Context) error { return nil }
-
 func (storeAtReserve) CheckSpace(context.Context, int64) error { return &odb.LowDisk{Where: "a"} }
 
 func TestOnlyAnAwaitedSignalUsesTheReserve(t *testing.T) {

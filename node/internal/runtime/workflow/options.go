@@ -42,7 +42,7 @@ func (m *Runner) adoptOptions(ctx context.Context, r *run, hash string, c *optio
 		}
 		q, obstacle, err := m.replayAfter(ctx, r, hash, all[:i])
 		if obstacle == nil && err == nil && all[i] == r.Wait {
-			obstacle, err = m.admitRequest(ctx, r, q)
+			obstacle = m.checkChildren(q)
 		}
 		if obstacle != nil || err != nil {
 			return obstacle, err

@@ -1,11 +1,6 @@
 package workflow
 
-import (
-	"context"
-
-	"signalbox.internal/node/wire/workflowapi"
-	"signalbox.internal/odb"
-)
+import "signalbox.internal/odb"
 
 // patterns is the part of a run's head that concerns waits for a person, early signals and child runs.
 // A run that sets any of it has [formatPatterns].
@@ -23,34 +18,7 @@ type patterns struct {
 	Outcome odb.WorkflowState `json:"outcome,omitempty"`
 }
 
-// usesPatterns reports whether an earlier release could not continue a run that has made the request.
+// usesPatterns reports whether a run that has made the request has [formatPatterns].
 func (q request) usesPatterns() bool {
 	return q.Until != nil || q.Wait != nil && q.Wait.Ask != "" || q.children() > 0
-}
-
-// admitRequest returns why the cluster cannot perform a request now, or nil. An error is temporary.
-func (m *Runner) admitRequest(ctx context.Context, r *run, q request) (*parking, error) {
-	if !q.usesPatterns() {
-		return nil, nil
-	}
-	if r.Format < formatPatterns {
-		if err := m.admitPatterns(ctx); odb.KindOf(err) == odb.Invalid {
-			return &parking{Reason: workflowapi.ParkedStepFailed, Problem: err.Error()}, nil
-		} else if err != nil {
-			return nil, odb.Errorf(odb.Unavailable, "continue run", r.ID, "%w", err)
-		}
-	}
-	return m.checkChildren(q), nil
-}
-
-// admitPatterns returns an error while a member cannot read [formatPatterns]. Success is cached.
-func (m *Runner) admitPatterns(ctx context.Context) error {
-	if m.cfg.AdmitPatterns == nil || m.patternsAdmitted.Load() {
-		return nil
-	}
-	err := m.cfg.AdmitPatterns(ctx)
-	if err == nil {
-		m.patternsAdmitted.Store(true)
-	}
-	return err
 }

@@ -3,7 +3,6 @@ package workflow
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"path/filepath"
@@ -249,20 +248,5 @@ func TestMoveLeavesAnotherRunWithItsID(t *testing.T) {
 		if out.Code != api.CodeConflict || out.State != string(odb.WorkflowRunning) {
 			t.Errorf("got %+v, want a conflict and a run that continues", out)
 		}
-	}
-}
-
-func TestRepairWaitsForEveryMember(t *testing.T) {
-	m, _ := idleRunner(t)
-	old := errors.New("node old lacks it")
-	m.cfg.AdmitRepair = func(context.Context) error { return old }
-	request := workflowapi.WorkflowAction{Runs: []workflowapi.WorkflowRunRef{{Workflow: "saga", ID: "a"}}, Until: time.Now()}
-	for name, want := range map[string]error{workflowapi.Rerun: old, workflowapi.Close: old, workflowapi.Extend: old, workflowapi.RunMigrate: nil} {
-		if _, err := m.Act(t.Context(), name, "a", request); !errors.Is(err, want) {
-			t.Errorf("%s: got %v, want %v", name, err, want)
-		}
-	}
-	if _, err := moveToSaga(t.Context(), m, "a"); !errors.Is(err, old) {
-		t.Errorf("move: got %v, want %v", err, old)
 	}
 }

@@ -35,8 +35,6 @@ const (
 type Store interface {
 	odb.Workflows
 	odb.DiskGuard
-	// AdmitWorkflows returns an error while a member does not support workflows.
-	AdmitWorkflows(ctx context.Context) error
 }
 
 // Queue delivers each run's wake-ups to one node at a time.
@@ -54,8 +52,7 @@ type Outcomes interface {
 	UnknownByCall(ctx context.Context) (map[string]string, error)
 }
 
-// Config configures a [Runner]. Only Marks, Outcomes, AdmitRepair, AdmitPatterns, ContentRule, Work, Limits, Tracer
-// and Uses are optional.
+// Config configures a [Runner]. Only Marks, Outcomes, ContentRule, Work, Limits, Tracer and Uses are optional.
 type Config struct {
 	Node     string
 	Store    Store
@@ -64,10 +61,6 @@ type Config struct {
 	Marks    odb.Marks
 	RescueID func() string // identifies the ODB's latest rescue; required with Marks
 	Outcomes Outcomes
-	// AdmitRepair returns an error while a member cannot read runs that were rerun, closed, extended or moved.
-	AdmitRepair func(ctx context.Context) error
-	// AdmitPatterns does the same for runs with approvals, early signals or children. That error is Invalid.
-	AdmitPatterns func(ctx context.Context) error
 	// Invoke runs a step as a root call.
 	Invoke func(ctx context.Context, c *service.Call) ([]byte, error)
 	// Code loads a version of a package. A temporary error is Unavailable.
@@ -98,9 +91,8 @@ type Runner struct {
 
 	formerNames sync.Map // cachedNames by workflow
 
-	patternsAdmitted atomic.Bool
-	early            earlyCounts
-	reports          childReports
+	early   earlyCounts
+	reports childReports
 
 	leaving, aborted context.Context // end when no step may start, and when running steps are canceled
 	leave, abort     context.CancelFunc

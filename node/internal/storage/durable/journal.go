@@ -7,20 +7,9 @@ import (
 	"signalbox.internal/odb"
 )
 
-// AdmitJournal returns an error while a member of the cluster does not support [Store.ApplyJournaled].
-func (s *Store) AdmitJournal(ctx context.Context) error {
-	if s.cfg.AdmitJournal == nil {
-		return nil
-	}
-	return s.cfg.AdmitJournal(ctx)
-}
-
-// ApplyJournaled implements [odb.Journals]. The caller must check that every member supports the changes.
+// ApplyJournaled implements [odb.Journals]. The caller must pass the changes to the gate first.
 func (s *Store) ApplyJournaled(ctx context.Context, set odb.ChangeSet, w odb.JournalWrite) (none odb.Revision, err error) {
 	const op = "apply changes"
-	if err := s.AdmitJournal(ctx); err != nil {
-		return none, err
-	}
 	if err := s.useCurrentKey(ctx, op); err != nil {
 		return none, err
 	}

@@ -28,15 +28,6 @@ func (f FixedODB) Durable(_ string, call func(odb.Durable) error) error { return
 type Config struct {
 	ODB  ODB
 	Ring *security.Keyring
-	// Admit returns an error while a member of the cluster does not support durable messages. If Admit is nil,
-	// all writes are allowed.
-	Admit func(ctx context.Context) error
-	// AdmitMove returns an error while a member does not support [Store.MoveQueue]. It may be nil.
-	AdmitMove func(ctx context.Context) error
-	// AdmitJournal does the same for [Store.ApplyJournaled]. It may be nil.
-	AdmitJournal func(ctx context.Context) error
-	// AdmitWorkflows does the same for [Store.ChangeWorkflowRuns]. It may be nil.
-	AdmitWorkflows func(ctx context.Context) error
 	// BeforePruningRuns precedes the deletion of the runs that finished more than age ago. Its error prevents
 	// that. It may be nil.
 	BeforePruningRuns func(ctx context.Context, age time.Duration) error
@@ -56,10 +47,7 @@ type Config struct {
 // Store implements [odb.Queues], [odb.DeadLetters], [odb.Cursors] and [odb.Workflows]. Callers pass and receive
 // plaintext; the contents are encrypted in the ODB. It is safe for concurrent use.
 type Store struct {
-	cfg      Config
-	admitted atomic.Bool // [Config.Admit] has succeeded
-
-	workflowsAdmitted atomic.Bool // [Config.AdmitWorkflows] has succeeded
+	cfg Config
 
 	fetchMu         sync.Mutex
 	lastFailedFetch time.Time
@@ -96,21 +84,9 @@ func callODB[R any](s *Store, op string, do func(odb.Durable) (R, error)) (resul
 	return result, err
 }
 
-// writeODB is like [callODB], but fails until [Config.Admit] has confirmed that every cluster
-// member supports durable messages.
-func writeODB[R any](ctx context.Context, s *Store, op string, do func(odb.Durable) (R, error)) (none R, err error) {
-	if s.cfg.Admit != nil && !s.admitted.Load() {
-		if err := s.cfg.Admit(ctx); err != nil {
-			return none, odb.Errorf(odb.Unavailable, op, "", "%w", err)
-		}
-		s.admitted.Store(true)
-	}
-	return callODB(s, op, do)
-}
-
-// exec is like [writeODB], for an operation that returns only an error.
-func (s *Store) exec(ctx context.Context, op string, do func(odb.Durable) error) error {
-	_, err := writeODB(ctx, s, op, func(d odb.Durable) (struct{}, error) { return struct{}{}, do(d) })
+// exec is like [callODB], for an operation that returns only an error.
+func (s *Store) exec(op string, do func(odb.Durable) error) error {
+	_, err := callODB(s, op, func(d odb.Durable) (struct{}, error) { return struct{}{}, do(d) })
 	return err
 }
 
@@ -130,34 +106,29 @@ func (s *Store) Enqueue(ctx context.Context, publications []odb.Publication) ([]
 		}
 		encrypted[i] = p
 	}
-	return writeODB(ctx, s, "publish messages", func(d odb.Durable) ([]odb.Enqueued, error) { return d.Enqueue(ctx, encrypted) })
+	return callODB(s, "publish messages", func(d odb.Durable) ([]odb.Enqueued, error) { return d.Enqueue(ctx, encrypted) })
 }
 
 // SettleQueued implements [odb.Queues]: it removes messages or records their delivery attempts.
 func (s *Store) SettleQueued(ctx context.Context, settlements []odb.Settlement) error {
-	return s.exec(ctx, "settle messages", func(d odb.Durable) error { return d.SettleQueued(ctx, settlements) })
+	return s.exec("settle messages", func(d odb.Durable) error { return d.SettleQueued(ctx, settlements) })
 }
 
 // ReleaseDelayed implements [odb.Queues]: it makes a queue's delayed messages deliverable once their delay
 // has elapsed. It releases at most limit messages and returns their number.
 func (s *Store) ReleaseDelayed(ctx context.Context, queue string, limit int) (int, error) {
-	return writeODB(ctx, s, "release delayed messages", func(d odb.Durable) (int, error) { return d.ReleaseDelayed(ctx, queue, limit) })
+	return callODB(s, "release delayed messages", func(d odb.Durable) (int, error) { return d.ReleaseDelayed(ctx, queue, limit) })
 }
 
 // PurgeQueue implements [odb.Queues].
 func (s *Store) PurgeQueue(ctx context.Context, queue string, limit int) (int, error) {
-	return writeODB(ctx, s, "purge queue", func(d odb.Durable) (int, error) { return d.PurgeQueue(ctx, queue, limit) })
+	return callODB(s, "purge queue", func(d odb.Durable) (int, error) { return d.PurgeQueue(ctx, queue, limit) })
 }
 
 // MoveQueue implements [odb.QueueMover]. A message's encryption is not bound to its queue.
 func (s *Store) MoveQueue(ctx context.Context, from, to string, limit int) (int, error) {
 	const op = "move messages"
-	if s.cfg.AdmitMove != nil {
-		if err := s.cfg.AdmitMove(ctx); err != nil {
-			return 0, err
-		}
-	}
-	return writeODB(ctx, s, op, func(d odb.Durable) (int, error) {
+	return callODB(s, op, func(d odb.Durable) (int, error) {
 		mover, ok := d.(odb.QueueMover)
 		if !ok {
 			return 0, odb.Errorf(odb.Internal, op, from, "this store cannot move messages")
@@ -180,7 +151,7 @@ func (s *Store) PutDeadLetter(ctx context.Context, letter odb.DeadLetter, limit 
 	if letter.Body, err = s.encrypt(odb.PayloadRef{Kind: odb.PayloadDeadLetterBody, Name: letter.ID}, letter.Body); err != nil {
 		return err
 	}
-	return s.exec(ctx, "store dead letter", func(d odb.Durable) error { return d.PutDeadLetter(ctx, letter, limit) })
+	return s.exec("store dead letter", func(d odb.Durable) error { return d.PutDeadLetter(ctx, letter, limit) })
 }
 
 // DeadLetter implements [odb.DeadLetters].
@@ -211,7 +182,7 @@ func (s *Store) ListDeadLetters(ctx context.Context, q odb.DeadLetterQuery) ([]o
 
 // DeleteDeadLetter implements [odb.DeadLetters].
 func (s *Store) DeleteDeadLetter(ctx context.Context, id string) (bool, error) {
-	return writeODB(ctx, s, "delete dead letter", func(d odb.Durable) (bool, error) { return d.DeleteDeadLetter(ctx, id) })
+	return callODB(s, "delete dead letter", func(d odb.Durable) (bool, error) { return d.DeleteDeadLetter(ctx, id) })
 }
 
 // CountDeadLetters implements [odb.DeadLetters].
@@ -249,7 +220,7 @@ func (s *Store) WriteCursor(ctx context.Context, name string, fence odb.Lease, e
 		}
 		encrypted[i] = e
 	}
-	return s.exec(ctx, "write cursor", func(d odb.Durable) error { return d.WriteCursor(ctx, name, fence, encrypted) })
+	return s.exec("write cursor", func(d odb.Durable) error { return d.WriteCursor(ctx, name, fence, encrypted) })
 }
 
 // CursorNames implements [odb.Cursors].
@@ -259,11 +230,10 @@ func (s *Store) CursorNames(ctx context.Context) ([]string, error) {
 
 // DeleteCursor implements [odb.Cursors].
 func (s *Store) DeleteCursor(ctx context.Context, name string) error {
-	return s.exec(ctx, "delete cursor", func(d odb.Durable) error { return d.DeleteCursor(ctx, name) })
+	return s.exec("delete cursor", func(d odb.Durable) error { return d.DeleteCursor(ctx, name) })
 }
 
-// Prune removes expired message data and workflow runs, and returns the number of records. It skips
-// [Config.Admit], because there is nothing to remove before the first write that Admit allowed.
+// Prune removes expired message data and workflow runs, and returns the number of records.
 func (s *Store) Prune(ctx context.Context) (int, error) {
 	records, err := s.pruneMessageData(ctx)
 	runs, runsErr := s.pruneWorkflows(ctx)

@@ -173,20 +173,6 @@ func TestCorruptMessageIsReported(t *testing.T) {
 	readable(t, f.Store, 1)
 }
 
-func TestWritesWaitForAdmission(t *testing.T) {
-	t.Parallel()
-	f, older := filled(t, 1), errors.New("not supported by node edge-2")
-	s := durable.New(durable.Config{ODB: durable.FixedODB{Store: f.db}, Ring: f.ring, Admit: func(context.Context) error { return older }})
-	if _, err := s.Enqueue(t.Context(), []odb.Publication{message(secret, 0)}); odb.KindOf(err) != odb.Unavailable || !errors.Is(err, older) {
-		t.Errorf("in a mixed cluster: %v", err)
-	}
-	readable(t, s, 1)
-	older = nil
-	_, err := s.Enqueue(t.Context(), []odb.Publication{message(secret, 0)})
-	must(t, err)
-	readable(t, s, 2)
-}
-
 func TestNodeThatMissedARotationAdoptsTheKey(t *testing.T) {
 	t.Parallel()
 	f, ctx := filled(t, 1), t.Context()

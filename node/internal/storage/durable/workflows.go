@@ -29,26 +29,10 @@ func callWorkflows[R any](s *Store, op string, do func(odb.Workflows) (R, error)
 	})
 }
 
-// AdmitWorkflows returns an Unavailable error while a member of the cluster does not support workflows.
-// Success is cached.
-func (s *Store) AdmitWorkflows(ctx context.Context) error {
-	if s.cfg.AdmitWorkflows == nil || s.workflowsAdmitted.Load() {
-		return nil
-	}
-	if err := s.cfg.AdmitWorkflows(ctx); err != nil {
-		return odb.Errorf(odb.Unavailable, "run workflow", "", "%w", err)
-	}
-	s.workflowsAdmitted.Store(true)
-	return nil
-}
-
 // ChangeWorkflowRuns implements [odb.Workflows]. It may use the disk's reserve, so that open runs can
 // finish; call [Store.CheckSpace] before accepting new work.
 func (s *Store) ChangeWorkflowRuns(ctx context.Context, changes []odb.WorkflowChange) ([]bool, error) {
 	const op = "change workflow runs"
-	if err := s.AdmitWorkflows(ctx); err != nil {
-		return nil, err
-	}
 	if err := s.useCurrentKey(ctx, op); err != nil {
 		return nil, err
 	}
@@ -115,7 +99,7 @@ func (s *Store) CountWorkflowRuns(ctx context.Context, q odb.WorkflowQuery) ([]o
 	return callWorkflows(s, "count workflow runs", func(w odb.Workflows) ([]odb.WorkflowCount, error) { return w.CountWorkflowRuns(ctx, q) })
 }
 
-// PruneWorkflowRuns implements [odb.Workflows]. It needs no admission, because it writes only if there are runs.
+// PruneWorkflowRuns implements [odb.Workflows].
 func (s *Store) PruneWorkflowRuns(ctx context.Context, age time.Duration) (int, error) {
 	return callWorkflows(s, "remove expired workflow runs", func(w odb.Workflows) (int, error) { return w.PruneWorkflowRuns(ctx, age) })
 }

@@ -2,8 +2,6 @@ package durable_test
 
 import (
 	"bytes"
-	"context"
-	"errors"
 	"log/slog"
 	"path/filepath"
 	"strings"
@@ -65,9 +63,9 @@ func TestWorkflowEncryption(t *testing.T) {
 	}
 }
 
-func TestWorkflowAdmissionAndRetention(t *testing.T) {
+func TestWorkflowRetention(t *testing.T) {
 	t.Parallel()
-	ctx, older := t.Context(), errors.New("a member is older")
+	ctx := t.Context()
 	var days atomic.Int64
 	db, err := sqldb.Open(ctx, sqldb.Config{
 		DSN: "sqlite:" + filepath.Join(t.TempDir(), "odb"), Log: slog.New(slog.DiscardHandler),
@@ -75,16 +73,7 @@ func TestWorkflowAdmissionAndRetention(t *testing.T) {
 	})
 	must(t, err)
 	t.Cleanup(func() { _ = db.Close() })
-	s := durable.New(durable.Config{
-		ODB: durable.FixedODB{Store: atReserve{db}}, Ring: newRing(t), Metadata: db, AdmitWorkflows: func(context.Context) error { return older },
-	})
-	if _, err := s.ChangeWorkflowRuns(ctx, newRun(odb.WorkflowDone)); !errors.Is(err, older) {
-		t.Errorf("got %v, want %v", err, older)
-	}
-	if _, err := s.ReadWorkflowRun(ctx, runKey); odb.KindOf(err) != odb.NotFound {
-		t.Errorf("got %v, want NotFound", err)
-	}
-	older = nil
+	s := durable.New(durable.Config{ODB: durable.FixedODB{Store: atReserve{db}}, Ring: newRing(t), Metadata: db})
 	_, err = s.ChangeWorkflowRuns(ctx, newRun(odb.WorkflowDone))
 	must(t, err)
 	days.Store(10)

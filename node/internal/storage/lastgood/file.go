@@ -5,13 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/storage/adoption"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/hostfs"
 )
@@ -19,8 +17,7 @@ import (
 // The first line of the file: what it is and which form it has.
 const magic = "signalbox last good configuration, form "
 
-// forms lists the supported values of [feature.OldestReader]. All have the same content. An earlier release
-// rejects a later form, so it fails to start instead of running without the definitions that it cannot read.
+// forms lists the forms that a file can have. All have the same content, and the last one is written.
 var forms = []string{"1", "2", "3"}
 
 // Box seals and opens bytes; *security.Keyring is one.
@@ -114,7 +111,7 @@ func (f *File) Write(s State) error {
 	if err != nil {
 		return fmt.Errorf("encrypt last good configuration: %w", err)
 	}
-	head := magic + strconv.Itoa(feature.OldestReader(s.Definitions))
+	head := magic + forms[len(forms)-1]
 	sealed, err := f.cfg.Box.Seal(plain, f.ad(head))
 	if err != nil {
 		return fmt.Errorf("encrypt last good configuration: %w", err)

@@ -178,8 +178,8 @@ func TestFileRefuses(t *testing.T) {
 		"torn":           {string(good[:len(good)/2]), "decrypt value"},
 		"torn early":     {string(good[:len(head)+30]), "truncated or corrupt"},
 		"changed":        {head + "\n" + string(flipped), "decrypt value"},
-		"newer form":     {strings.Replace(string(good), "form 1", "form 4", 1), `its format is "4"`},
-		"older form":     {strings.Replace(string(good), "form 1", "form 0", 1), `its format is "0"`},
+		"newer form":     {strings.Replace(string(good), "form 3", "form 4", 1), `its format is "4"`},
+		"older form":     {strings.Replace(string(good), "form 3", "form 0", 1), `its format is "0"`},
 		"not ours":       {head + "\n" + garbage + "\n", "decrypted content is invalid"},
 		"of other place": {head + "\n" + elsewhere + "\n", "for a different location"},
 	} {
@@ -257,22 +257,20 @@ func BenchmarkFile5000(b *testing.B) {
 	})
 }
 
-// Earlier releases read only the first form.
-func TestNewerDefinitionsChangeTheForm(t *testing.T) {
+func TestFormsOfEarlierReleases(t *testing.T) {
 	t.Parallel()
-	path := filepath.Join(t.TempDir(), "snapshot.sealed")
-	f := file(t, ring(t), path, "shop")
-	for spec, form := range map[string]string{`{"transport":"mqtt","readings":{"buffer":"disk"}}`: "2", `{"transport":"mqtt"}`: "1"} {
-		s := state(1)
-		s.Definitions = append(s.Definitions, odb.Definition{Kind: "channel", Name: "site", Spec: json.RawMessage(spec)})
-		if err := f.Write(s); err != nil {
+	keys, path := ring(t), filepath.Join(t.TempDir(), "snapshot.sealed")
+	for _, form := range []string{"1", "2", "3"} {
+		head := "signalbox last good configuration, form " + form
+		sealed, err := keys.Seal([]byte(`{"revision":7}`), []byte(head+"\nshop"))
+		if err != nil {
 			t.Fatal(err)
 		}
-		if text, err := os.ReadFile(path); err != nil || !bytes.HasPrefix(text, []byte("signalbox last good configuration, form "+form+"\n")) {
-			t.Errorf("%s: got %.45q, %v; want form %s", spec, text, err, form)
+		if err := os.WriteFile(path, []byte(head+"\n"+sealed+"\n"), 0o600); err != nil {
+			t.Fatal(err)
 		}
-		if got, err := f.Read(); err != nil || len(got.Definitions) != 2 {
-			t.Errorf("%s: read %d definitions, %v", spec, len(got.Definitions), err)
+		if got, err := file(t, keys, path, "shop").Read(); err != nil || got.Revision != 7 {
+			t.Errorf("form %s: got revision %d, %v; want 7", form, got.Revision, err)
 		}
 	}
 }

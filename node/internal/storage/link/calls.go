@@ -190,19 +190,9 @@ func (l *Link) MissingPackages(ctx context.Context, hashes []string) ([]string, 
 	return ask(l, "look for packages", serving, func(s odb.Store) ([]string, error) { return s.MissingPackages(ctx, hashes) })
 }
 
-// grant runs a call that stores a role, unless AdmitRole rejects the role.
-func (l *Link) grant(ctx context.Context, op string, role odb.Role, call func(odb.Store) error) error {
-	if l.AdmitRole != nil {
-		if err := l.AdmitRole(ctx, role); err != nil {
-			return err
-		}
-	}
-	return l.access(ctx, op, call)
-}
-
 // CreateAccount implements odb.Store.
 func (l *Link) CreateAccount(ctx context.Context, a odb.Account) error {
-	return l.grant(ctx, "create account", a.Role, func(s odb.Store) error { return s.CreateAccount(ctx, a) })
+	return l.access(ctx, "create account", func(s odb.Store) error { return s.CreateAccount(ctx, a) })
 }
 
 // Account implements odb.Store.
@@ -217,7 +207,7 @@ func (l *Link) ListAccounts(ctx context.Context) ([]odb.Account, error) {
 
 // UpdateAccount implements odb.Store.
 func (l *Link) UpdateAccount(ctx context.Context, a odb.Account) error {
-	return l.grant(ctx, "update account", a.Role, func(s odb.Store) error { return s.UpdateAccount(ctx, a) })
+	return l.access(ctx, "update account", func(s odb.Store) error { return s.UpdateAccount(ctx, a) })
 }
 
 // DeleteAccount implements odb.Store.
@@ -227,7 +217,7 @@ func (l *Link) DeleteAccount(ctx context.Context, name string) error {
 
 // CreateToken implements odb.Store.
 func (l *Link) CreateToken(ctx context.Context, t odb.Token) error {
-	return l.grant(ctx, "create token", t.Role, func(s odb.Store) error { return s.CreateToken(ctx, t) })
+	return l.access(ctx, "create token", func(s odb.Store) error { return s.CreateToken(ctx, t) })
 }
 
 // TokenByHash implements odb.Store.
@@ -338,10 +328,10 @@ func (l *Link) Storage(ctx context.Context, keep odb.Retention, running int64) (
 	return ask(l, "look at storage", serving, func(s odb.Store) (odb.Storage, error) { return s.Storage(ctx, keep, running) })
 }
 
-// Free implements odb.Store. It deletes no job runs while AdmitRunExpiry fails.
+// Free implements odb.Store. It deletes no job runs until the upgrade is complete.
 func (l *Link) Free(ctx context.Context, keep odb.Retention, running int64) (odb.Storage, error) {
 	admitted := keep
-	if l.AdmitRunExpiry != nil && l.AdmitRunExpiry(ctx) != nil {
+	if l.RequireUpgraded != nil && l.RequireUpgraded(ctx, "the expiry of job runs") != nil {
 		admitted.RunDays = 0
 	}
 	freed, err := ask(l, "free storage", serving, func(s odb.Store) (odb.Storage, error) { return s.Free(ctx, admitted, running) })

@@ -6,27 +6,20 @@ import (
 )
 
 // FollowClock makes the ODB follow a step of the node's clock, and returns the size of the step that it made
-// or, with an error, could not make. A replicated ODB first calls supported.
-func (l *Link) FollowClock(ctx context.Context, reliable bool, supported func(context.Context) error) (time.Duration, error) {
+// or, with an error, could not make.
+func (l *Link) FollowClock(ctx context.Context, reliable bool) (time.Duration, error) {
 	l.mu.RLock()
-	current := l.cur // not pinned, because supported uses the Link too; a closed store returns an error
+	current := l.cur // not pinned, because a step can take long; a closed store returns an error
 	l.mu.RUnlock()
 	if current == nil {
 		return 0, nil
 	}
-	switch s := current.Store.(type) {
-	case localClock:
+	if s, ok := current.Store.(clockFollower); ok {
 		return s.FollowClock(ctx, reliable)
-	case replicatedClock:
-		return s.FollowClock(ctx, reliable, supported)
 	}
 	return 0, nil
 }
 
-type localClock interface {
+type clockFollower interface {
 	FollowClock(ctx context.Context, reliable bool) (time.Duration, error)
-}
-
-type replicatedClock interface {
-	FollowClock(ctx context.Context, reliable bool, supported func(context.Context) error) (time.Duration, error)
 }

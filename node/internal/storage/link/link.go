@@ -31,15 +31,14 @@ type Link struct {
 	gone  chan struct{} // it was dropped
 
 	// Set before Run and before any use; nil tells nobody.
-	LookNow   func()                                                // another database is in use, or a call could not reach it: whoever calls Look does so soon
-	OnAccess  func(ctx context.Context)                             // accounts or tokens were changed through this node
-	Admit     func(ctx context.Context, changes []odb.Change) error // may reject changes before they are applied
-	AdmitRole func(ctx context.Context, role odb.Role) error        // may reject the role of an account or token before it is stored
+	LookNow  func()                                                // another database is in use, or a call could not reach it: whoever calls Look does so soon
+	OnAccess func(ctx context.Context)                             // accounts or tokens were changed through this node
+	Admit    func(ctx context.Context, changes []odb.Change) error // may reject changes before they are applied
 
-	// AdmitRunExpiry fails while a member could not tell which job runs expire. It may be nil.
-	AdmitRunExpiry func(ctx context.Context) error
-	Follow         func(ctx context.Context, m *odb.Moved) error // moves the link to where the ODB has gone, by Swap
-	Seek           func(ctx context.Context) *odb.Moved          // asks others where that is, when the ODB does not say it; nil: they do not know either
+	// RequireUpgraded returns an error until every member runs this release. It may be nil.
+	RequireUpgraded func(ctx context.Context, usedBy string) error
+	Follow          func(ctx context.Context, m *odb.Moved) error // moves the link to where the ODB has gone, by Swap
+	Seek            func(ctx context.Context) *odb.Moved          // asks others where that is, when the ODB does not say it; nil: they do not know either
 
 	sought time.Time // when Look asked others where the ODB is
 

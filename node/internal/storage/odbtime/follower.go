@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -24,13 +23,12 @@ const (
 
 // Store is the node's link to the ODB.
 type Store interface {
-	FollowClock(ctx context.Context, reliable bool, supported func(context.Context) error) (time.Duration, error)
+	FollowClock(ctx context.Context, reliable bool) (time.Duration, error)
 }
 
 // Follower is the worker that steps the ODB's time. All exported fields are required.
 type Follower struct {
 	Store    Store
-	Features func() feature.Gate
 	Reliable func() bool // reports whether the cluster's time comes from a running clock
 	Log      *slog.Logger
 
@@ -52,9 +50,7 @@ func (f *Follower) Run(ctx context.Context) error {
 
 // follow makes a step if one is needed, and returns the delay until the next check.
 func (f *Follower) follow(ctx context.Context) time.Duration {
-	by, err := f.Store.FollowClock(ctx, f.Reliable(), func(ctx context.Context) error {
-		return f.Features().Require(ctx, feature.TimeSteps, "the leader")
-	})
+	by, err := f.Store.FollowClock(ctx, f.Reliable())
 	size := by.Abs().Round(time.Second)
 	switch {
 	case by == 0: // the link reports an unavailable ODB

@@ -61,11 +61,8 @@ func (g *Group) memberName(o *openReplica, id string) string {
 	return g.nodeName(id)
 }
 
-// compare compares the replicas now, provided that every member supports it.
+// compare compares the replicas now.
 func (g *Group) compare(ctx context.Context, o *openReplica) (comparison.Verdict, error) {
-	if err := g.cfg.MayCompare(ctx); err != nil {
-		return comparison.Verdict{}, err
-	}
 	label, _, err := o.releases(ctx)
 	if err != nil {
 		return comparison.Verdict{}, err

@@ -39,9 +39,6 @@ type Config struct {
 	InUse     func() bool  // reports whether the cluster's ODB is a replicated one; nil: always
 	Log       *slog.Logger // nil means slog.Default()
 
-	// MayCompare returns nil if every member supports the comparison of replicas. It is nil on a witness,
-	// which only takes part in comparisons.
-	MayCompare func(ctx context.Context) error
 	// OnOutvoted is called when this node's replica turns out to differ from the majority's. It is nil on a witness.
 	OnOutvoted func(ctx context.Context)
 	// OnRescue is [replica.Config.OnRecovery]. It is nil on a witness.

@@ -27,13 +27,7 @@ func arrivalOf(r *http.Request) (a arrival) {
 }
 
 // identify assigns the identity of a synchronous request whose caller is authenticated.
-//
-// Earlier releases identify a request by its correlation ID. While a member runs one, it may get another attempt,
-// so the identity remains empty. The exception is a signed delivery whose attempts have no correlation ID in common.
 func (x *exchange) identify() {
-	if x.m.mixed() && (x.delivery.Key == "" || x.arrival.id != "") {
-		return
-	}
 	key, _ := x.senderKey()
 	x.call.Identity = service.Identity{ID: cmp.Or(key, x.arrival.id, x.call.CID), Channel: x.e.id, Repeatable: key != "" || x.arrival.retried}
 }
@@ -71,7 +65,7 @@ func (x *exchange) deliveryKey() (key topics.DeliveryKey) {
 // the sender nor the balancer can repeat the request.
 func (x *exchange) messageID() (id string, window time.Duration) {
 	id, window = x.senderKey()
-	if id != "" || x.m.mixed() {
+	if id != "" {
 		return id, window
 	}
 	forwarded := x.w.Header()[memberResponseHeader] != nil

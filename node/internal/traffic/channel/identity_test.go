@@ -16,7 +16,7 @@ func TestIdentity(t *testing.T) {
 		arrival          arrival
 		key              string
 		delivery         string
-		forwarded, mixed bool
+		forwarded        bool
 		request, message string // the IDs on a synchronous and on an asynchronous channel
 	}{
 		"generated correlation ID": {method: "PUT", request: "cid"},
@@ -25,11 +25,6 @@ func TestIdentity(t *testing.T) {
 		"retried":                  {method: "PUT", arrival: arrival{"id", true}, request: "id", message: "id"},
 		"idempotency key":          {method: "POST", arrival: arrival{id: "id"}, key: "k", request: keyID, message: keyID},
 		"delivery":                 {method: "POST", key: "k", delivery: "d", request: "d", message: "d"},
-
-		"mixed, a client's header":              {method: "PUT", arrival: arrival{"id", true}, forwarded: true, mixed: true},
-		"mixed, idempotency key":                {method: "POST", key: "k", mixed: true, message: keyID},
-		"mixed, delivery":                       {method: "POST", delivery: "d", mixed: true, request: "d", message: "d"},
-		"mixed, delivery with a correlation ID": {method: "POST", arrival: arrival{id: "id"}, delivery: "d", mixed: true, message: "d"},
 	} {
 		w, r := httptest.NewRecorder(), httptest.NewRequest(c.method, "/a", http.NoBody)
 		r.Header.Set("Idempotency-Key", c.key)
@@ -37,7 +32,7 @@ func TestIdentity(t *testing.T) {
 			w.Header().Set(memberResponseHeader, "0")
 		}
 		x := &exchange{
-			m: &Manager{mixed: func() bool { return c.mixed }}, e: &endpoint{id: "channel", spec: &odb.ChannelSpec{}},
+			m: &Manager{}, e: &endpoint{id: "channel", spec: &odb.ChannelSpec{}},
 			w: w, r: r, arrival: c.arrival, delivery: webhook.Delivery{Key: c.delivery},
 		}
 		x.call.CID = "cid"

@@ -65,8 +65,6 @@ type Config struct {
 	// closed. nil means that it always does.
 	Takes func() bool
 	Work  *service.Work // lists open WebSocket connections; can be nil
-	// Mixed reports whether a member identifies requests by their correlation IDs. nil means that none does.
-	Mixed func() bool
 	// BodyMemory is how many bytes all requests with a body may take together, what is
 	// made of their bodies included; 0 means that there is no bound.
 	BodyMemory int64
@@ -99,7 +97,6 @@ type Manager struct {
 
 	deliveries Deliveries
 	node       string
-	mixed      func() bool
 	mcp        mcp.Config
 }
 
@@ -125,14 +122,11 @@ func New(cfg Config) (*Manager, error) {
 	m := &Manager{
 		invoker: cfg.Invoker, services: cfg.Services, security: cfg.Security, observer: cfg.Observer, tracer: cfg.Tracer, samples: cfg.Samples,
 		log:   cmp.Or(cfg.Log, slog.Default()).With("component", "channel"),
-		takes: cfg.Takes, work: cfg.Work, sockets: newSocketSet(), deliveries: cfg.Deliveries, node: cfg.Node, mixed: cfg.Mixed, mcp: cfg.MCP,
+		takes: cfg.Takes, work: cfg.Work, sockets: newSocketSet(), deliveries: cfg.Deliveries, node: cfg.Node, mcp: cfg.MCP,
 		backlog: cfg.Backlog, spool: cfg.Spool, now: cfg.Now, refused: map[string]*atomic.Int64{}, bodies: newBodyMemory(cfg.BodyMemory),
 	}
 	if m.now == nil {
 		m.now = time.Now
-	}
-	if m.mixed == nil {
-		m.mixed = func() bool { return false }
 	}
 	for _, code := range codes() {
 		m.refused[code] = new(atomic.Int64)

@@ -17,7 +17,7 @@ func TestKeyAcceptsOneContent(t *testing.T) {
 	c := channel(t, "orders", `"name":"t"`)
 	upgraded := newRig(t, nil, topics.Config{Node: "a"}, c)
 	other := newRig(t, upgraded.db, topics.Config{Node: "b"}, c)
-	mixed := newRig(t, upgraded.db, topics.Config{Node: "c", Mixed: func() bool { return true }}, c)
+	mixed := newRig(t, upgraded.db, topics.Config{Node: "c", Upgrading: func() bool { return true }}, c)
 	send := func(r *rig, id, digest string) string {
 		out, err := r.DeferDelivery(t.Context(), c, &service.Call{Input: []byte("{}")}, topics.DeliveryKey{ID: id, Window: time.Hour, Digest: digest})
 		switch {

@@ -39,8 +39,8 @@ type Config struct {
 	// IDExpiries returns when the ODB forgets the ID of each publication, in microseconds, or 0 for an ID that
 	// it does not have. Without it, this node forwards no publications.
 	IDExpiries func(ctx context.Context, publications []odb.Publication) ([]int64, error)
-	// Mixed reports whether a member cannot store [DeliveryKey.Digest]; nil means that all can.
-	Mixed func() bool
+	// Upgrading reports whether a member cannot store [DeliveryKey.Digest]; nil means that all can.
+	Upgrading func() bool
 	// Now is the cluster's clock, for times that are stored or reported; nil means time.Now.
 	Now func() time.Time
 

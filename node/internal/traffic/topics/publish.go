@@ -165,7 +165,7 @@ func (m *Manager) DeferDelivery(ctx context.Context, channel odb.Named[*odb.Chan
 	span := c.Exchange.BeginOperation(trace.Root, channel.Name, opPublish)
 	h := &header{Origin: traceOriginOf(c, span)} //nolint:contextcheck // Lead only writes headers
 	h.ID, h.HTTP, h.User = key.ID, c.HTTP, c.User
-	if m.cfg.Mixed == nil || !m.cfg.Mixed() {
+	if m.cfg.Upgrading == nil || !m.cfg.Upgrading() {
 		h.digest = key.Digest
 	}
 	target := (&publishTarget{name: asyncChannelTopicPrefix + channel.ID}).add(channel)

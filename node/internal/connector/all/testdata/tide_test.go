@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
-	"signalbox.internal/node/internal/storage/feature"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -157,7 +157,7 @@ func inService(t *testing.T, b *connectortest.Box) {
 // inMixedCluster checks that the protocol is rejected until a witness has announced it.
 func inMixedCluster(t *testing.T) {
 	store := marks{values: map[string]string{}}
-	gate := feature.Gate{ID: "node", Store: store, Witnesses: func() ([]replica.Witness, error) {
+	gate := level.Gate{ID: "node", Store: store, Witnesses: func() ([]replica.Witness, error) {
 		return []replica.Witness{{ID: "w", Name: "third"}}, nil
 	}}
 	changes := []odb.Change{
@@ -170,7 +170,7 @@ func inMixedCluster(t *testing.T) {
 			t.Errorf("the gate returned %v, want %q", err, want)
 		}
 	}
-	if err := feature.Announce(t.Context(), store, "w"); err != nil {
+	if err := level.Announce(t.Context(), store, "w"); err != nil {
 		t.Fatal(err)
 	}
 	if err := gate.Admit(t.Context(), changes); err != nil {

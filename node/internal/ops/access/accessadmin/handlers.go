@@ -2,8 +2,6 @@
 package accessadmin
 
 import (
-	"context"
-
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/wire/accessapi"
@@ -13,8 +11,6 @@ import (
 // Handlers has what the operations need.
 type Handlers struct {
 	Access *access.Manager
-	// AdmitSecondFactor returns an error unless every member supports second factors.
-	AdmitSecondFactor func(ctx context.Context) error
 }
 
 // Routes returns the operations with their handlers.

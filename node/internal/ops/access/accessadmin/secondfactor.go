@@ -45,17 +45,8 @@ func (h Handlers) passwordAccount(c *endpoint.Call) (odb.Account, error) {
 	return account, err
 }
 
-// enrollingAccount is [Handlers.passwordAccount], provided that every member supports second factors.
-func (h Handlers) enrollingAccount(c *endpoint.Call) (odb.Account, error) {
-	account, err := h.passwordAccount(c)
-	if err != nil {
-		return account, err
-	}
-	return account, h.AdmitSecondFactor(c.Context())
-}
-
 func (h Handlers) startEnrollment(c *endpoint.Call, _ wire.None) (base.Enrollment, error) {
-	account, err := h.enrollingAccount(c)
+	account, err := h.passwordAccount(c)
 	if err != nil {
 		return base.Enrollment{}, err
 	}
@@ -68,7 +59,7 @@ func errWrongPassword() error {
 
 func (h Handlers) enableSecondFactor(c *endpoint.Call, req wire.Body[signinapi.EnableSecondFactor]) (accessapi.SecondFactor, error) {
 	in := req.Body
-	account, err := h.enrollingAccount(c)
+	account, err := h.passwordAccount(c)
 	if err != nil {
 		return accessapi.SecondFactor{}, err
 	}
@@ -116,11 +107,6 @@ func (h Handlers) disableSecondFactor(c *endpoint.Call, req wire.Body[signinapi.
 
 func (h Handlers) requireSecondFactor(c *endpoint.Call, req wire.NameAndBody[accessapi.RequireSecondFactor]) (accessapi.Account, error) {
 	in := req.Body
-	if in.Required {
-		if err := h.AdmitSecondFactor(c.Context()); err != nil {
-			return accessapi.Account{}, err
-		}
-	}
 	name := odb.CleanName(req.Name)
 	account, err := h.Access.ChangeFactor(c, name, func(s *secondfactor.State) error {
 		if !access.HasLocalPassword(*s) {

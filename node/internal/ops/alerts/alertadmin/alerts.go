@@ -28,8 +28,6 @@ type Handlers struct {
 	Alerts Alerts
 	// Rules returns the effective alert rules.
 	Rules func() []alertapi.AlertRule
-	// AdmitScheduledMute returns an error unless every member supports mutes that start later.
-	AdmitScheduledMute func(ctx context.Context) error
 }
 
 // Routes returns the operations with their handlers.
@@ -71,12 +69,6 @@ func (h Handlers) acknowledge(c *endpoint.Call, in wire.ID) (alertapi.Alert, err
 }
 
 func (h Handlers) mute(c *endpoint.Call, in wire.Body[alertapi.MuteRequest]) (alertapi.AlertMute, error) {
-	// An older coordinator would start the mute immediately.
-	if !in.Body.From.IsZero() {
-		if err := h.AdmitScheduledMute(c.Context()); err != nil {
-			return alertapi.AlertMute{}, err
-		}
-	}
 	mute, err := h.Alerts.Mute(c.Context(), in.Body, c.Caller.Account)
 	if err != nil {
 		return alertapi.AlertMute{}, err

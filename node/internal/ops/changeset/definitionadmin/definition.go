@@ -2,7 +2,6 @@ package definitionadmin
 
 import (
 	"cmp"
-	"context"
 	"encoding/base64"
 	"encoding/json"
 	"net/http"
@@ -24,7 +23,7 @@ func (h Handlers) listKinds(c *endpoint.Call, _ wire.None) (api.List[definitiona
 	}
 	var items []definitionapi.Kind
 	for _, k := range odb.Kinds() {
-		kind, err := h.kindOf(c.Context(), k, snap)
+		kind, err := kindOf(k, snap)
 		if err != nil {
 			return api.List[definitionapi.Kind]{}, err
 		}
@@ -42,11 +41,11 @@ func (h Handlers) showKind(c *endpoint.Call, in definitionapi.ShowKindInput) (de
 	if err != nil {
 		return definitionapi.Kind{}, err
 	}
-	return h.kindOf(c.Context(), k, snap)
+	return kindOf(k, snap)
 }
 
-func (h Handlers) kindOf(ctx context.Context, k odb.Kind, snap *odb.Snapshot) (definitionapi.Kind, error) {
-	schema, err := endpoint.Marshal(h.kindSchema(ctx, k))
+func kindOf(k odb.Kind, snap *odb.Snapshot) (definitionapi.Kind, error) {
+	schema, err := endpoint.Marshal(odb.Schema(k))
 	return definitionapi.Kind{
 		Name: k.Name, Title: k.Title, Help: k.Help, Fields: odb.Fields(k.New()),
 		Schema: schema, Count: len(snap.List(k.Name)), Fixed: k.Fixed, Pings: k.Pings,

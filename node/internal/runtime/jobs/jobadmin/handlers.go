@@ -5,7 +5,6 @@ import (
 	"context"
 
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/scheduler"
 )
@@ -25,7 +24,8 @@ type Handlers struct {
 	Env       *endpoint.Env
 	Scheduler Scheduler
 	Away      func() bool // reports whether the ODB is unavailable
-	Gate      func() feature.Gate
+	// RequireUpgraded returns an error until every member runs this release.
+	RequireUpgraded func(ctx context.Context, usedBy string) error
 
 	// Decide asks the leader to store a decision about a run, and reports whether it has.
 	Decide func(context.Context, scheduler.Decision) (bool, error)

@@ -9,7 +9,6 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/scheduler"
@@ -61,7 +60,7 @@ func (h *Handlers) undecidedRun(c *endpoint.Call, op string, in jobapi.DecideRun
 	if err := checkUndecided(op, r, cmp.Or(in.Body.Attempt, r.Attempt)); err != nil {
 		return r, err
 	}
-	return r, h.Gate().Require(c.Context(), feature.SafeDefaults, "run "+r.ID)
+	return r, h.RequireUpgraded(c.Context(), "run "+r.ID)
 }
 
 // checkUndecided returns a conflict unless the attempt is the run's last, and waits for a decision.

@@ -33,10 +33,9 @@ func Config(t *testing.T) outcomes.Config {
 	if err != nil {
 		t.Fatal(err)
 	}
-	admit := func(context.Context) error { return nil }
 	return outcomes.Config{
 		Node: "n", Dir: filepath.Join(dir, "outcomes"), ODB: db, Now: time.Now, Log: log, Cipher: durable.New(durable.Config{Ring: ring}),
-		Admit: admit, AdmitEncryption: admit, AdmitResults: admit, AdmitGroups: admit,
-		ContentRule: func(string) workflowapi.ContentRule { return workflowapi.ContentRule{} },
+		RequireUpgraded: func(context.Context, string) error { return nil },
+		ContentRule:     func(string) workflowapi.ContentRule { return workflowapi.ContentRule{} },
 	}
 }

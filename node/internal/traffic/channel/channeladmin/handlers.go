@@ -8,7 +8,6 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/channelapi"
@@ -38,8 +37,9 @@ type Handlers struct {
 	Messages  Messages
 	Services  Services
 	Positions Positions
-	Features  func() feature.Gate
 	Consumers func(ctx context.Context) channelapi.Consumers // the state of the channels that consume messages
+	// RequireUpgraded returns an error until every member runs this release.
+	RequireUpgraded func(ctx context.Context, usedBy string) error
 }
 
 // Routes returns the operations with their handlers.

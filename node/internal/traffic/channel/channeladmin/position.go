@@ -6,7 +6,6 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/storage/feature"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/channelapi"
@@ -27,7 +26,7 @@ func (h Handlers) resumeConsumer(c *endpoint.Call, in wire.NameAndBody[channelap
 	switch in.Body.From {
 	case connector.ResumeFromSaved:
 	case connector.ResumeFromStart: // all nodes must give the rows the same new message IDs
-		if err := h.Features().Require(c.Context(), feature.SafeDefaults, "reading from the start"); err != nil {
+		if err := h.RequireUpgraded(c.Context(), "reading from the start"); err != nil {
 			return none, err
 		}
 	default:

@@ -1,4 +1,4 @@
-package feature
+package level
 
 import (
 	"context"
@@ -17,12 +17,15 @@ type HistoryStore interface {
 	History(ctx context.Context, q odb.HistoryQuery) ([]odb.Revision, error)
 }
 
-// Predates returns a function that reports whether a definition was created before any member
-// announced a capability. Each upgrade renews the announcements, so it can wrongly report true, as
-// it does if the history no longer has the creation.
-func Predates(store HistoryStore, capability string) func(context.Context, odb.Definition) (bool, error) {
+// storedPositions is the word in the marks of the releases that store the positions of broker channels.
+const storedPositions = "t36y3s"
+
+// Predates returns a function that reports whether a definition was created before any member stored the positions
+// of broker channels. Each upgrade renews the announcements, so it can wrongly report true, as it does if the
+// history no longer has the creation.
+func Predates(store HistoryStore) func(context.Context, odb.Definition) (bool, error) {
 	return func(ctx context.Context, d odb.Definition) (bool, error) {
-		since, err := supportedSince(ctx, store, capability)
+		since, err := firstAnnounced(ctx, store, func(mark string) bool { return strings.Contains(mark, storedPositions) })
 		if err != nil || since.IsZero() {
 			return true, err
 		}
@@ -31,8 +34,8 @@ func Predates(store HistoryStore, capability string) func(context.Context, odb.D
 	}
 }
 
-// supportedSince returns the time of the oldest announcement that has a capability, or zero.
-func supportedSince(ctx context.Context, store Store, capability string) (since time.Time, err error) {
+// firstAnnounced returns the time of the oldest announcement that matches, or zero.
+func firstAnnounced(ctx context.Context, store Store, matches func(mark string) bool) (since time.Time, err error) {
 	members, err := store.ListMembers(ctx)
 	if err != nil {
 		return since, err
@@ -42,8 +45,7 @@ func supportedSince(ctx context.Context, store Store, capability string) (since 
 		if err != nil {
 			return since, err
 		}
-		supported := slices.Contains(strings.Fields(entry.Value), featureHash(capability))
-		if supported && (since.IsZero() || entry.At.Before(since)) {
+		if matches(entry.Value) && (since.IsZero() || entry.At.Before(since)) {
 			since = entry.At
 		}
 	}

@@ -1,4 +1,4 @@
-package feature
+package level
 
 import (
 	"context"
@@ -9,10 +9,10 @@ import (
 )
 
 // SpecBefore returns a function that looks up the stored spec that a definition had when the first member
-// announced a capability. It returns nil if the definition was created later, or has not changed since.
-func SpecBefore(store HistoryStore, capability string) func(context.Context, odb.Definition) (json.RawMessage, error) {
+// announced this release. It returns nil if the definition was created later, or has not changed since.
+func SpecBefore(store HistoryStore) func(context.Context, odb.Definition) (json.RawMessage, error) {
 	return func(ctx context.Context, d odb.Definition) (json.RawMessage, error) {
-		since, err := supportedSince(ctx, store, capability)
+		since, err := firstAnnounced(ctx, store, isUpgraded)
 		if err != nil || since.IsZero() {
 			return nil, err
 		}

@@ -1,4 +1,4 @@
-package feature
+package level
 
 import (
 	"encoding/json"
@@ -14,44 +14,39 @@ import (
 func TestSpecBefore(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	must := func(err error) {
-		t.Helper()
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
 	db, err := sqldb.Open(ctx, sqldb.Config{DSN: "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")})
-	must(err)
-	t.Cleanup(func() { must(db.Close()) })
+	must(t, err)
+	t.Cleanup(func() { must(t, db.Close()) })
 	specOf := func(value string) json.RawMessage { return json.RawMessage(`{"value":"` + value + `"}`) }
 	store := func(name string, values ...string) {
 		t.Helper()
 		for _, value := range values {
 			snap, err := db.Load(ctx)
-			must(err)
+			must(t, err)
 			c := odb.Change{Op: odb.Create, Kind: odb.KindVariable, Name: name, Spec: specOf(value)}
 			if d, exists := snap.Get(c.Kind, name); exists {
 				c.Op, c.Base = odb.Update, d.Version
 			}
 			_, err = db.Apply(ctx, odb.ChangeSet{Actor: odb.Actor{Name: "test", Source: "cli"}, Changes: []odb.Change{c}})
-			must(err)
+			must(t, err)
 		}
 	}
 	member := odb.NewID()
-	must(db.EnrolMember(ctx, odb.Member{ID: member, Name: "first"}))
+	must(t, db.EnrolMember(ctx, odb.Member{ID: member, Name: "first"}))
+	announcePrevious(t, db, member)
 	store("changed", "first", "before")
 	store("unchanged", "before")
 	stored := time.Now()
 	testkit.Eventually(t, "the clock has advanced", func() bool { return time.Since(stored) > 2*time.Millisecond })
-	must(Announce(ctx, db, member))
+	must(t, Announce(ctx, db, member))
 	store("changed", "after", "last")
 	store("new", "after", "last")
 
 	snap, err := db.Load(ctx)
-	must(err)
+	must(t, err)
 	for name, want := range map[string]json.RawMessage{"changed": specOf("before"), "unchanged": nil, "new": nil} {
 		d, _ := snap.Get(odb.KindVariable, name)
-		if got, err := SpecBefore(db, SafeDefaults)(ctx, d); string(got) != string(want) || err != nil {
+		if got, err := SpecBefore(db)(ctx, d); string(got) != string(want) || err != nil {
 			t.Errorf("%s: got %s, %v; want %s", name, got, err, want)
 		}
 	}
