@@ -144,7 +144,7 @@ func (d *decoder) object(obj map[string]any, fields []Field, v reflect.Value, at
 func (d *decoder) field(value any, f *Field, v reflect.Value, at string) {
 	if choice, ok := f.choice(v); !ok {
 		if value != nil && choice != "" {
-			d.faults = append(d.faults, Fault{Pointer: at + "/" + f.Name, Message: f.Name + textInapplicable + f.Condition(), Code: codeInapplicable})
+			d.faults = append(d.faults, Fault{Pointer: at + "/" + f.Name, Message: f.Name + " applies only when " + f.Condition(), Code: codeInapplicable})
 		} else if value != nil {
 			d.ignored.Add(at+"/"+f.Name, "%s is ignored, because it applies only when %s", f.Name, f.Condition())
 		}

@@ -91,17 +91,11 @@ type Fault struct {
 	Code    string `json:"code,omitempty"` // set if clients handle the fault specially: "inapplicable", "undefined_variable"
 }
 
-// The code and the wording of a fault whose field does not apply, given the other fields.
-const (
-	codeInapplicable = "inapplicable"
-	textInapplicable = " applies only when "
-)
+// codeInapplicable is the code of a fault whose field does not apply, given the other fields.
+const codeInapplicable = "inapplicable"
 
 // Inapplicable reports whether the field at Pointer must be removed because it does not apply.
-// Older nodes send no code, so their faults are recognized by the message.
-func (f Fault) Inapplicable() bool {
-	return f.Code == codeInapplicable || f.Code == "" && strings.Contains(f.Message, textInapplicable)
-}
+func (f Fault) Inapplicable() bool { return f.Code == codeInapplicable }
 
 // Faults lists all that is wrong with one input, so that nobody mends them one by one.
 type Faults []Fault

@@ -13,15 +13,8 @@ func TestInapplicableFault(t *testing.T) {
 	if !ok || len(e.Faults) != 1 {
 		t.Fatalf("got %v, want one fault", err)
 	}
-	current := e.Faults.In("/spec")[0]
-	for name, f := range map[string]odb.Fault{
-		"reworded":      {Code: current.Code, Message: "any wording"},
-		"without code":  {Message: current.Message},
-		"released node": {Message: "package applies only when engine is typescript or python"},
-	} {
-		if !f.Inapplicable() {
-			t.Errorf("%s: %+v is not recognized", name, f)
-		}
+	if f := e.Faults.In("/spec")[0]; !f.Inapplicable() {
+		t.Errorf("%+v is not recognized", f)
 	}
 	if (odb.Fault{Message: "is required"}).Inapplicable() {
 		t.Error("another fault is recognized as inapplicable")

@@ -6,8 +6,7 @@ type fenceKey struct{}
 
 // WithFence returns a context in which [Marks.SetMark] and [Members.SetRotation] fail with Conflict
 // unless fence is the latest term of its lease. The check is atomic with the write, so a former holder
-// cannot overwrite its successor's state. A replicated ODB does not check while its leader runs a
-// release that predates this function.
+// cannot overwrite its successor's state.
 func WithFence(ctx context.Context, fence Lease) context.Context {
 	return context.WithValue(ctx, fenceKey{}, fence)
 }

@@ -264,13 +264,20 @@ func startRestored(t *testing.T, release, backup string) *nodetest.Node {
 // restore returns a new data directory with a released backup.
 func restore(t *testing.T, release, backup string) string {
 	t.Helper()
+	dir := restoreInto(t, release, backup, "sqlite:odb.sqlite")
+	backdateRestore(t, dir, releaseDate(t, release))
+	servePartners(t, dir)
+	return dir
+}
+
+// restoreInto returns a new data directory whose ODB, at dsn, has a released backup.
+func restoreInto(t *testing.T, release, backup, dsn string) string {
+	t.Helper()
 	dir := filepath.Join(testkit.DataDir(t), "node")
 	must(t, releasekit.Restore(t.Context(), releasekit.RestoreConfig{
 		File: filepath.Join(release, backup), Passphrase: passphrase, Dir: dir, ReplaceCluster: true,
-		Values: map[string]string{"name": restoredNode, "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0"},
+		Values: map[string]string{"name": restoredNode, "odb": dsn, "traffic": "127.0.0.1:0", "control": "127.0.0.1:0", "gossip": "127.0.0.1:0"},
 	}))
-	backdateRestore(t, dir, releaseDate(t, release))
-	servePartners(t, dir)
 	return dir
 }
 

@@ -21,6 +21,7 @@ import (
 	"signalbox.internal/build/testservers"
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/nodetest"
+	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/node/wire/messageapi"
@@ -135,6 +136,48 @@ func TestBackup(t *testing.T) {
 	}
 }
 
+// TestBackupInOtherODBs restores each released backup into a replicated ODB and into PostgreSQL.
+// The nodes run at today's date, so it checks only the data that never expires.
+func TestBackupInOtherODBs(t *testing.T) {
+	testkit.NoRerun(t)
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	for _, release := range releases(t) {
+		for _, kind := range []string{"replicated", "postgres"} {
+			t.Run(release+"/"+kind, func(t *testing.T) {
+				testkit.NoRerun(t)
+				t.Parallel()
+				dsn := kind
+				if kind == "postgres" {
+					dsn = serverDSN(kind, testservers.Postgres(t))
+				}
+				restore(t, release, backupFile) // it serves the partners, whose addresses it reads from SQLite
+				n := start(t, release, nodetest.Options{Dir: restoreInto(t, release, backupFile, dsn)})
+				awaitODB(t, n, kind)
+				kittest.DeliverRestored(t, n.API)
+				checkDefinitions(t, n, release)
+				checkServices(t, n)
+				if hasPackage(release, "queue") {
+					awaitRedis(t, n)
+					checkQueues(t, n)
+				}
+				if hasPackage(release, "flow") {
+					resumeRuns(t, n)
+					checkWorkflows(t, n)
+					checkOutcomes(t, n)
+					checkTopics(t, n)
+				}
+				checkIntegrity(t, n)
+			})
+		}
+	}
+}
+
+func serverDSN(scheme string, s *testservers.Server) string {
+	dsn := url.URL{Scheme: scheme, User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", s.Host, s.Port), Path: s.Database}
+	return dsn.String()
+}
+
 // TestToday opens each released SQLite ODB at today's date.
 func TestToday(t *testing.T) {
 	testkit.NoRerun(t)
@@ -174,8 +217,7 @@ func TestCopy(t *testing.T) {
 			n := startResolved(t, release)
 			for i, s := range servers {
 				scheme := []string{"postgres", "mysql"}[i]
-				dsn := url.URL{Scheme: scheme, User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", s.Host, s.Port), Path: s.Database}
-				if _, err := n.API.CopyODB(t.Context(), dsn.String(), nil); err != nil {
+				if _, err := n.API.CopyODB(t.Context(), serverDSN(scheme, s), nil); err != nil {
 					t.Fatalf("copy the ODB to %s: %v", scheme, err)
 				}
 				awaitODB(t, n, scheme)

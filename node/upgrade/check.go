@@ -178,9 +178,6 @@ func (p *Process) look(ctx context.Context, u *upgradeapi.Upgrade, q Question) (
 		return false, err
 	}
 	u.To = about.Version
-	if about.Schema < p.cfg.Schema {
-		return false, fmt.Errorf("signalbox %s is too old: it supports ODB schemas up to version %d, but the ODB is at %d", u.To, about.Schema, p.cfg.Schema)
-	}
 	question, err := json.Marshal(q)
 	if err != nil {
 		return false, err

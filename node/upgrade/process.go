@@ -42,7 +42,6 @@ func (e *EndedError) Error() string {
 // Config says what a process is.
 type Config struct {
 	Version string // of the program
-	Schema  int    // of the ODB that it speaks to
 	Program string // path by which the process is started the next time
 	Running string // path of the running binary; empty: Program
 	Args    []string

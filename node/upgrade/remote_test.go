@@ -248,7 +248,7 @@ func TestClusterUpgradeWithMigration(t *testing.T) {
 		failing := c.build("./testdata/broken", "-X main.realBinary="+later+" -X main.failsIn="+c.dir)
 		c.expect(1, "node-2: tested", failing, "--cluster")
 		before := shared.schema()
-		if before >= laterSchema-1 { // storing the upgrade's progress raises it less
+		if before != laterSchema-1 {
 			t.Fatalf("after the rollback, the schema is %d", before)
 		}
 		c.expect(0, "is done", c.signed(later), "--cluster", "--wait")

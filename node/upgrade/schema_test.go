@@ -17,8 +17,8 @@ import (
 	"signalbox.internal/odb/sqldb"
 )
 
-// laterSchema is the schema of a [laterProgram]. The versions below it are reached by using features.
-var laterSchema = sqldb.MaxSchemaVersion() + 1
+// laterSchema is the schema of a [laterProgram].
+var laterSchema = sqldb.SchemaVersion() + 1
 
 // laterProgram builds, once, a program that has one more step to make in the ODB. That
 // fails while there is a definition in-the-way.
@@ -48,11 +48,7 @@ func (l *laterProgram) build(t *testing.T) {
 	if err != nil || strings.Count(string(text), begins) != 1 {
 		t.Fatalf("%s has no %q: %v", schema, begins, err)
 	}
-	changed := strings.Replace(string(text), begins, begins+`	all := stepsBefore()
-	for len(all) < `+strconv.Itoa(laterSchema-1)+` {
-		all = append(all, step{"placeholder", "SELECT 1"})
-	}
-	return append(all, step{"later", "INSERT INTO odb_revision (id, rev) SELECT 1, 0 FROM odb_definition WHERE name = 'in-the-way'"})
+	changed := strings.Replace(string(text), begins, begins+`	return append(stepsBefore(), step{"later", "INSERT INTO odb_revision (id, rev) SELECT 1, 0 FROM odb_definition WHERE name = 'in-the-way'"})
 }
 
 func stepsBefore() []step {
@@ -147,7 +143,7 @@ func (b *box) migrates(later string, schema int) {
 	if err != nil || !strings.Contains(string(out), `"schema": `+strconv.Itoa(schema)) {
 		b.T.Errorf("the ODB is not at schema %d: %s (%v)", schema, out, err)
 	}
-	if code, said := b.upgrade(builder.Binary(b.T)); code == 0 || !strings.Contains(said, "is too old: it supports ODB schemas up to version "+strconv.Itoa(sqldb.SchemaVersion())) {
+	if code, said := b.upgrade(builder.Binary(b.T)); code == 0 || !strings.Contains(said, "this binary supports only up to "+strconv.Itoa(sqldb.SchemaVersion())) {
 		b.T.Errorf("back to the old program: exit code %d: %s", code, said)
 	}
 }

@@ -54,7 +54,7 @@ func TestRefusedPrograms(t *testing.T) {
 		"text":            {plain, "is not an executable for this platform"},
 		"another program": {b.program("echo hello"), "is not a signalbox binary"},
 		"other system":    {says("9", "plan9/arm", 99), "is built for plan9/arm"},
-		"older":           {says("0.1", runtime.GOOS+"/"+runtime.GOARCH, 3), "signalbox 0.1 is too old: it supports ODB schemas up to version 3"},
+		"older":           {says("0.1", runtime.GOOS+"/"+runtime.GOARCH, 3), "signalbox 0.1 cannot take over this node"},
 		"other settings":  {b.program(`case "$*" in *--try*) echo 'error: unknown setting idle_timeout' >&2; exit 2;; esac; exec "$REAL" "$@"`), "unknown setting idle_timeout"},
 		"replaced":        {b.program(`case "$*" in *--try*) cp "$REAL" "$0.new"; mv "$0.new" "$0";; esac; exec "$REAL" "$@"`), "was replaced while it was being checked"},
 	} {

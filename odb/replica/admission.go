@@ -97,7 +97,7 @@ func (s *Store) refreshSpace(ctx context.Context, inst *instance) {
 }
 
 // measureGroupSpace asks all members for their disk space and returns the smallest usable amount. It skips
-// members that have stopped, do not respond or run an earlier release.
+// members that have stopped or do not respond.
 func (s *Store) measureGroupSpace(ctx context.Context, inst *instance) groupSpace {
 	started, members := time.Now(), raftServers(inst)
 	remote, cancel := context.WithTimeout(ctx, s.cfg.Pace/2)

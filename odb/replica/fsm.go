@@ -66,7 +66,7 @@ func openFSM(ctx context.Context, f *fsm, thorough bool) error {
 	if err := f.checkMigrationAllowed(ctx, filepath.Join(f.folder, file)); err != nil {
 		return err
 	}
-	if f.db, err = sqldb.OpenReplica(ctx, filepath.Join(f.folder, file), f.clock, f.log); err != nil {
+	if f.db, err = sqldb.OpenReplicaAsItIs(ctx, filepath.Join(f.folder, file), f.clock, f.log, f.noMigrate); err != nil {
 		return err
 	}
 	if err = f.check(ctx, thorough); err == nil {
@@ -266,7 +266,7 @@ func (f *fsm) installState(r io.Reader) error {
 	if err = errors.Join(err, file.Sync(), file.Close()); err != nil {
 		return err
 	}
-	db, err := sqldb.OpenReplica(ctx, file.Name(), f.clock, f.log)
+	db, err := sqldb.OpenReplicaAsItIs(ctx, file.Name(), f.clock, f.log, f.noMigrate)
 	if err != nil {
 		return err
 	}

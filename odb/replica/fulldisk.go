@@ -31,7 +31,7 @@ func (s *Store) recoverSpace(ctx context.Context) error {
 			return err
 		}
 		err := lowdisk.ReleaseFreePages(logPath)
-		if progress = progress && (s.cfg.AsItIs == nil || !s.cfg.AsItIs()); !progress {
+		if !progress {
 			return nil
 		}
 		var trimErr error

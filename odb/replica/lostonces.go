@@ -8,7 +8,7 @@ import (
 )
 
 // renewLostOnces resets the age of the lost idempotency keys that the command "free" would soon delete;
-// they remain lost. It uses a command that every release applies, so older replicas retain them too. The
+// they remain lost. The meaning of "free" cannot change, because stored logs replay it. The
 // outcome is that of a rejected renewal, if there was one.
 func (s *Store) renewLostOnces(ctx context.Context, inst *instance) (outcome, error) {
 	for {
@@ -36,20 +36,4 @@ func (s *Store) renewLostOnces(ctx context.Context, inst *instance) (outcome, er
 			}
 		}
 	}
-}
-
-// renewLostOncesAsCaller renews the keys before the leader is asked to free storage, because a leader of an
-// older release does not.
-func (s *Store) renewLostOncesAsCaller(ctx context.Context) error {
-	err := s.withRetry(ctx, func(ctx context.Context, inst *instance) error {
-		out, err := s.renewLostOnces(ctx, inst)
-		if err != nil {
-			return err
-		}
-		return out.Fault.err()
-	})
-	if notApplied, ok := err.(*odb.Away); ok { //nolint:errorlint // withRetry returns it unwrapped
-		return odb.Errorf(odb.Unavailable, "free storage", "", "%w", notApplied)
-	}
-	return err
 }

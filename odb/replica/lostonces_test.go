@@ -9,7 +9,7 @@ import (
 	"signalbox.internal/odb"
 )
 
-// A lost key survives retention on replicas of the first format, if the caller or the leader is current.
+// A lost key survives retention, by commands of the first format.
 func TestLostOnceNeverExpires(t *testing.T) {
 	testkit.NoRerun(t)
 	t.Parallel()
@@ -31,14 +31,9 @@ func TestLostOnceNeverExpires(t *testing.T) {
 	}
 	first := begin("payment", "first")
 	for name, free := range map[string]func(){
-		"current release": func() {
+		"retention": func() {
 			_, err := caller.Free(ctx, odb.Retention{}, 0)
 			must(t, err)
-		},
-		"older caller": func() { send("free storage") },
-		"older leader": func() {
-			must(t, caller.renewLostOncesAsCaller(ctx))
-			send("free")
 		},
 		"stored time ahead of the clock": func() {
 			must(t, caller.SetMark(ctx, "m", "1"))
@@ -64,6 +59,6 @@ func TestLostOnceNeverExpires(t *testing.T) {
 	ahead.Add(int64(month))
 	send("free")
 	if o := begin("payment", "resend"); o.Holder != "resend" {
-		t.Errorf("the bare command retained %+v, which replicas of older releases delete", o)
+		t.Errorf("the bare command retained %+v, which it deletes in stored logs", o)
 	}
 }

@@ -18,9 +18,9 @@ type request struct {
 	Name  string
 	Args  []byte
 	Again bool      // this is a retry, and an earlier attempt may have been applied
-	Now   time.Time // the sending node's time; zero from a witness or an older release
+	Now   time.Time // the sending node's time; zero from a witness
 
-	Fence *odb.Lease // see [Store.proposeFenced]; an older leader ignores it
+	Fence *odb.Lease // see [Store.proposeFenced]
 }
 
 // Errors for a request that received no result. After errOutcomeUnknown, the request may still have

@@ -60,7 +60,7 @@ func (o openings) startID(n uint64) (uint64, bool) {
 type introduction struct {
 	ID       string
 	Address  string   // in the group's configuration; empty if not yet known
-	Endpoint string   // see [Config.Endpoint]; empty from older releases
+	Endpoint string   // see [Config.Endpoint]
 	Openings openings // its start counter
 	Term     uint64   // its stored term, which must never decrease
 	Last     uint64   // its last log index

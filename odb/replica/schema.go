@@ -10,8 +10,8 @@ import (
 	"signalbox.internal/odb/sqldb"
 )
 
-// Plan returns the schema version of the replica in a folder and the migrations that this release would
-// apply. The replica may be running.
+// Plan returns the schema version of the replica in a folder and the migrations that this release must
+// apply before it can use the replica. The replica may be running.
 func Plan(ctx context.Context, folder string) (version int, migrations []string, err error) {
 	files, err := globIn(folder, stateFilePattern+".sqlite")
 	if err != nil || len(files) == 0 {

@@ -35,7 +35,7 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	if (size > f.maxCopySize || lowdisk.Of(f.folder).Low()) && (f.noMigrate == nil || !f.noMigrate()) { // the previous binary supports only full copies
+	if size > f.maxCopySize || lowdisk.Of(f.folder).Low() {
 		return emptySnapshot{}, f.db.Save(context.Background())
 	}
 	path := filepath.Join(f.folder, "saved.sqlite")

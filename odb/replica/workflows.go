@@ -83,8 +83,7 @@ func (s *Store) PruneWorkflowRuns(ctx context.Context, age time.Duration) (int, 
 	return out.N, err
 }
 
-// PauseWorkflowRuns is [sqldb.DB.PauseWorkflowRuns]. Without unfinished runs it logs no command, so it works
-// with older members.
+// PauseWorkflowRuns is [sqldb.DB.PauseWorkflowRuns]. Without unfinished runs it logs no command.
 func (s *Store) PauseWorkflowRuns(ctx context.Context) (int64, error) {
 	n, err := linearizableRead(ctx, s, pauseWorkflowsCommand, "", func(db *sqldb.DB) (int64, error) { return db.UnfinishedWorkflowRuns(ctx) })
 	if err != nil || n == 0 {

@@ -235,9 +235,6 @@ func (s *Store) DecideJoin(ctx context.Context, id string, state odb.JoinState, 
 // Free deletes the data that is past its retention period and shrinks this replica's files.
 // oldestActiveRevision is the oldest configuration revision that is active on any node.
 func (s *Store) Free(ctx context.Context, retention odb.Retention, oldestActiveRevision int64) (odb.Storage, error) {
-	if err := s.renewLostOncesAsCaller(ctx); err != nil {
-		return odb.Storage{}, err
-	}
 	name := "free storage"
 	if retention.RunDays > 0 {
 		name = freeDecidedCommand

@@ -137,31 +137,25 @@ func (c *checker) want(ctx context.Context, all ...setting) {
 
 // schema compares the database's tables with what this program knows.
 func (c *checker) schema(ctx context.Context) bool {
-	applied, err := appliedSchema(ctx, c.db.read.db, c.db.dialect)
+	j, err := readJournal(ctx, c.db.read.db, c.db.dialect)
 	if err != nil {
 		return c.note("schema", err, "", "")
 	}
-	c.Schema = applied
+	c.Schema = j.schema
+	pending, err := j.pending(steps())
 	switch {
-	case applied == 0:
+	case j.schema == 0:
 		c.Add("schema", odb.FindingWarning, "there are no tables yet", "no action needed; they are created when a node starts, or by \"signalbox odb migrate\"")
-	case applied > MaxSchemaVersion():
-		c.Add("schema", odb.FindingFault, fmt.Sprintf("is %d, but this binary supports only up to %d", applied, MaxSchemaVersion()), "use a newer version of Signalbox")
-	case applied < c.Knows:
-		c.Add("schema", odb.FindingWarning, fmt.Sprintf("is %d; this binary requires %d", applied, c.Knows), "start the node, or run \"signalbox odb migrate\"")
-	case !c.hasAdditions(ctx):
-		c.Add("schema", odb.FindingWarning, fmt.Sprintf("is %d, without the tables for durable messages or workflows", applied), "start the node, or run \"signalbox odb migrate\"")
+	case err != nil:
+		c.Add("schema", odb.FindingFault, fmt.Sprintf("is %d, but this binary supports only up to %d", j.schema, c.Knows), "use a newer version of Signalbox")
+	case changesTables(pending):
+		c.Add("schema", odb.FindingWarning, fmt.Sprintf("is %d; this binary requires %d", j.schema, c.Knows), "start the node, or run \"signalbox odb migrate\"")
+	case len(pending) > 0:
+		return c.note("schema", nil, fmt.Sprintf("is %d, with all tables of schema %d", j.schema, c.Knows), "")
 	default:
-		c.Knows = applied
-		c.Add("schema", odb.FindingOK, fmt.Sprintf("is %d, up to date", applied), "")
-		return true
+		return c.note("schema", nil, fmt.Sprintf("is %d, up to date", j.schema), "")
 	}
 	return false
-}
-
-func (c *checker) hasAdditions(ctx context.Context) bool {
-	done, err := additionsDone(ctx, c.db.read.db, c.db.dialect)
-	return err == nil && done >= len(additiveSteps())
 }
 
 // times measures latency and clock; the median of a few, as one may be unlucky.

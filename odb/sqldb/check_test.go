@@ -130,7 +130,7 @@ func TestPlan(t *testing.T) {
 		t.Fatal(err)
 	}
 	schema, open, err := Plan(t.Context(), Config{DSN: "sqlite:" + path})
-	if err != nil || schema != 7 || len(open) != SchemaVersion()-7+len(additiveSteps()) || open[0] != steps()[7].name {
+	if err != nil || schema != 7 || len(open) != len(migrations(steps()))-7 || open[0] != steps()[7].name {
 		t.Errorf("%d, %v, %v", schema, open, err)
 	}
 }

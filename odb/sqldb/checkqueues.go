@@ -8,17 +8,9 @@ import (
 // queues compares the counters of queues and dead letters with their rows.
 func (c *checker) queues(ctx context.Context) {
 	var wrong int64
-	var schema int
-	err := c.db.look(ctx, "check queues", c.db.where, func(t *tx) error {
-		if err := t.one(schemaVersion, nil, &schema); err != nil || schema < durableSchema {
-			return err
-		}
-		return t.one(wrongCounters, nil, &wrong)
-	})
+	err := c.db.look(ctx, "check queues", c.db.where, func(t *tx) error { return t.one(wrongCounters, nil, &wrong) })
 	if err == nil && wrong > 0 {
 		err = fmt.Errorf("the counters of %d queues or channels do not match their messages or dead letters", wrong)
 	}
-	if err != nil || schema >= durableSchema {
-		c.note("queues", err, "all counters match their messages and dead letters", "the tables were modified outside Signalbox; restore a backup")
-	}
+	c.note("queues", err, "all counters match their messages and dead letters", "the tables were modified outside Signalbox; restore a backup")
 }

@@ -238,8 +238,7 @@ func (t *tx) discard() error {
 			return fmt.Errorf("empty %s: %w", tab.name, err)
 		}
 	}
-	_, err := t.run(deleteVersion, int64(durableSchema))
-	return err
+	return nil
 }
 
 // arriving marks the new database, so that nobody uses it before the old one is

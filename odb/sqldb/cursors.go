@@ -50,7 +50,7 @@ func (db *DB) WriteCursor(ctx context.Context, name string, fence odb.Lease, ent
 				t.queue(insertCursorEntry, name, e.Key, t.now, t.bytes(e.Value))
 			}
 		}
-		return t.adding()
+		return nil
 	})
 }
 

@@ -44,7 +44,7 @@ func (db *DB) PutDeadLetter(ctx context.Context, letter odb.DeadLetter, limit od
 		}
 		t.queue(insertDeadLetter, letter.ID, letter.Channel, micros(letter.At), size, t.bytes(letter.Summary), t.bytes(letter.Body))
 		t.queue(updateDeadCount, int64(1), size, letter.Channel)
-		return t.adding()
+		return nil
 	})
 }
 

@@ -39,12 +39,8 @@ func (db *DB) Checksums(ctx context.Context) ([]TableSum, error) {
 }
 
 func (t *tx) checksums() ([]TableSum, error) {
-	all, err := t.tables()
-	if err != nil {
-		return nil, err
-	}
 	var sums []TableSum
-	for _, tab := range all {
+	for _, tab := range tables() {
 		d := newDigest(tab)
 		err := t.rows(tab, func(values []any) error {
 			d.add(tab.columns, values)

@@ -21,7 +21,7 @@ const (
 // DumpSummary says what a dump holds.
 type DumpSummary struct {
 	Kind     string     `json:"kind"`     // of the database that it was made from
-	Schema   int        `json:"schema"`   // newest migration of that database
+	Schema   int        `json:"schema"`   // whose tables it has
 	Revision int64      `json:"revision"` // the newest
 	At       time.Time  `json:"at"`       // that database's clock
 	Rows     int64      `json:"rows"`     // of all tables
@@ -97,24 +97,16 @@ func newDumpWriter(w io.Writer, progress func(Progress)) *dumpWriter {
 }
 
 func (d *dumpWriter) dump(t *tx) (DumpSummary, error) {
-	sum := DumpSummary{Kind: t.d.name}
+	sum := DumpSummary{Kind: t.d.name, Schema: SchemaVersion()}
 	var now int64
-	err := t.one(dumpMoment, nil, &sum.Revision, &now)
-	if err == nil {
-		err = t.one(schemaVersion, nil, &sum.Schema)
-	}
-	if err != nil {
+	if err := t.one(dumpMoment, nil, &sum.Revision, &now); err != nil {
 		return sum, err
 	}
 	sum.At = instant(now)
 	if err := d.mark(dumpHeader{dumpFormat, dumpVersion, sum.Schema, sum.Kind, sum.Revision, sum.At}); err != nil {
 		return sum, err
 	}
-	all, err := t.tables()
-	if err != nil {
-		return sum, err
-	}
-	for _, tab := range all {
+	for _, tab := range tables() {
 		s, err := d.table(t, tab)
 		if err != nil {
 			return sum, fmt.Errorf("dump %s: %w", tab.name, err)

@@ -325,7 +325,7 @@ func TestRestoreRefuses(t *testing.T) {
 		"cut in the middle": {text[:len(text)/2], odb.Invalid, ""},
 		"without its end":   {text[:bytes.LastIndexByte(text[:len(text)-1], '\n')+1], odb.Invalid, "truncated"},
 		"with more":         {append(bytes.Clone(text), '\n'), odb.Invalid, "unexpected data after the last line"},
-		"newer schema":      {edit(fmt.Sprintf(`"schema":%d`, MaxSchemaVersion()), `"schema":999`), odb.Conflict, "schema 999"},
+		"newer schema":      {edit(fmt.Sprintf(`"schema":%d`, SchemaVersion()), `"schema":999`), odb.Conflict, "schema 999"},
 		"newer format":      {edit(`"version":1`, `"version":2`), odb.Conflict, "format 2"},
 		"unknown field":     {edit(`"version":1`, `"version":1,"x":1`), odb.Invalid, "unknown field"},
 		"unknown table":     {edit(`{"table":"odb_ref"`, `{"table":"odb_rex"`), odb.Invalid, "odb_rex"},

@@ -79,19 +79,19 @@ func (db *DB) lookDurable(ctx context.Context, op, key string, work func(*durabl
 	})
 }
 
-// adding must precede the insertion of any row, see [durableSchema].
-func (t *durableTx) adding() error { return t.require(durableSchema) }
-
-// require raises the schema to a version, if it is lower.
-func (t *durableTx) require(version int) error {
-	if t.schema >= version {
-		return nil
+// require raises the schema number before a write to that schema's tables. The number is lower only
+// while [Config.AsItIs] defers the migration, and the previous release, which may take over again,
+// ignores the tables of a higher schema.
+func (t *durableTx) require(schema int) {
+	for t.schema < schema {
+		t.schema++
+		t.later(write{s: insertVersion, args: []any{int64(t.schema)}, what: "raise the schema"})
 	}
-	return t.activate(version)
 }
 
 // queue defers a statement until the transaction flushes.
 func (t *durableTx) queue(s statement, args ...any) {
+	t.require(durableSchema)
 	t.later(write{s: s, args: args, what: "write"})
 }
 

@@ -82,37 +82,6 @@ func TestDurableRestore(t *testing.T) {
 	mustDo(t, to.WriteCursor(ctx, "c", fence, entries))
 }
 
-// TestOlderReleaseSharesODB opens a database as the release before durable messages does.
-func TestOlderReleaseSharesODB(t *testing.T) {
-	testkit.Sequential(t)
-	t.Parallel()
-	ctx, path := t.Context(), newFile(t)
-	older := &migrator{db: writePool(t, path), dialect: sqliteDialect(), steps: steps(), log: testConfig("").Log}
-	mustDo(t, older.run(ctx))
-	cfg := testConfig("sqlite:" + path)
-	if _, open, err := Plan(ctx, cfg); err != nil || len(open) != len(additiveSteps()) {
-		t.Errorf("the plan is %q, %v", open, err)
-	}
-	cfg.AsItIs = true
-	db, err := Open(ctx, cfg)
-	mustDo(t, err)
-	defer db.Close() //nolint:errcheck // the test is over
-	_, err = db.PruneDurable(ctx)
-	mustDo(t, err)
-	mustDo(t, db.SettleQueued(ctx, []odb.Settlement{{Queue: "q", Seq: 1}}))
-	mustDo(t, older.run(ctx))
-	if text, sum := dump(t, db); sum.Schema != SchemaVersion() || bytes.Contains(text, []byte("odb_message")) {
-		t.Errorf("the older release cannot restore a dump of schema %d with tables %v", sum.Schema, sum.Tables)
-	}
-	mustDo(t, publish(ctx, db, "q", 1, 1))
-	if err := older.run(ctx); odb.KindOf(err) != odb.Conflict || !strings.Contains(err.Error(), "schema 36") {
-		t.Errorf("the older release opens a database with messages: %v", err)
-	}
-	if info, err := openDSN(t, cfg.DSN).Info(ctx); err != nil || info.Schema != durableSchema {
-		t.Errorf("%+v, %v", info, err)
-	}
-}
-
 func TestPruneAndIdle(t *testing.T) {
 	t.Parallel()
 	var days atomic.Int64

@@ -54,9 +54,8 @@ func withDurable(all [statements]sqlText) [statements]sqlText {
 
 func queueTexts() map[statement]sqlText {
 	return map[statement]sqlText{
-		lowestVersion: {all: `SELECT MIN(version) FROM odb_schema`},
+		journalRange:  {all: `SELECT MIN(version), MAX(version) FROM odb_schema`},
 		insertVersion: {all: `INSERT INTO odb_schema (version, name, at_us) VALUES (?, 'durable messages', {NOW})`},
-		deleteVersion: {all: `DELETE FROM odb_schema WHERE version >= ?`},
 		beginDurable:  {all: beginDurableText, by: map[string]string{"postgres": beginDurableText + postgresDurableSettings}},
 
 		lockQueues:   lockQueuesText(1),

@@ -1,19 +1,9 @@
 package sqldb
 
-import (
-	"context"
-	"fmt"
-	"slices"
-)
-
-// durableSchema is the schema of a database that has stored a message, a dead letter or a cursor.
-// Older releases reject it, because their backups, copies and key rotations would lose that data.
-// The next entry in [steps] must be a placeholder for this version.
+// durableSchema is the schema that adds the tables of [odb.Durable].
 const durableSchema = 36
 
-// durableSteps create the tables of [odb.Durable]. They are journaled under negative versions,
-// which older releases ignore, so a cluster can run mixed versions and fall back to the previous
-// binary until the tables are first used.
+// durableSteps are the statements of [durableSchema].
 func durableSteps() []step {
 	return []step{
 		// No message has a sequence number below first_seq.
@@ -73,55 +63,4 @@ func durableSteps() []step {
 			PRIMARY KEY (name, entry)
 		){SUFFIX}`},
 	}
-}
-
-// additiveSteps are all steps that are journaled under negative versions, in order.
-func additiveSteps() []step { return slices.Concat(durableSteps(), workflowSteps()) }
-
-// additionsDone returns how many of [additiveSteps] a database with a journal has.
-func additionsDone(ctx context.Context, s session, d *dialect) (int, error) {
-	var lowest int
-	if err := s.QueryRowContext(ctx, d.statement(lowestVersion)).Scan(&lowest); err != nil {
-		return 0, fmt.Errorf("read journal: %w", err)
-	}
-	return -lowest, nil
-}
-
-// add makes the additive steps that the journal does not have.
-func (m *migrator) add(ctx context.Context, s session) error {
-	done, err := additionsDone(ctx, s, m.dialect)
-	if err != nil {
-		return err
-	}
-	for i := done; i < len(m.additions); i++ {
-		if err := m.step(ctx, s, m.additions[i], -1-i, i == done); err != nil {
-			return fmt.Errorf("add table or index (%s): %w", m.additions[i].name, err)
-		}
-	}
-	return nil
-}
-
-// tables returns the tables that can have content at the database's schema.
-func (t *tx) tables() ([]table, error) {
-	var schema int
-	if err := t.one(schemaVersion, nil, &schema); err != nil {
-		return nil, err
-	}
-	var all []table
-	for _, tab := range tables() {
-		if tab.since <= schema {
-			all = append(all, tab)
-		}
-	}
-	return all, nil
-}
-
-// activate raises the schema to [durableSchema] or a later version. It ignores earlier ones.
-func (t *tx) activate(version int) error {
-	var schema int
-	err := t.one(schemaVersion, nil, &schema)
-	for next := max(schema+1, durableSchema); err == nil && next <= version; next++ {
-		_, err = t.run(insertVersion, int64(next))
-	}
-	return err
 }

@@ -187,9 +187,6 @@ func (e *enqueuer) write() error {
 	if len(e.grown)+len(e.added) == 0 {
 		return nil
 	}
-	if err := e.adding(); err != nil {
-		return err
-	}
 	for _, name := range slices.Sorted(maps.Keys(e.grown)) {
 		q := e.queues[name]
 		if !q.exists {

@@ -51,9 +51,6 @@ func (t *durableTx) appendToCursor(w odb.JournalWrite, revision int64) error {
 	if revision != w.Revision || len(newer) > 0 {
 		return odb.Errorf(odb.Conflict, opJournaled, "", "another change was committed at the same time; nothing was changed; try again")
 	}
-	if err := t.adding(); err != nil {
-		return err
-	}
 	for _, key := range w.Delete {
 		t.queue(deleteCursorEntry, w.Cursor, key)
 	}

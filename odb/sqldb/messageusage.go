@@ -16,7 +16,7 @@ func (t *durableTx) messageUsage() ([]odb.Stored, error) {
 		messages.Kept += s.Messages + s.Delayed
 		messages.Bytes += s.Bytes
 	}
-	if err == nil && t.schema >= durableSchema {
+	if err == nil {
 		err = t.one(messageCost, []any{t.now}, &letters.Kept, &letters.Bytes, &ids.Kept, &ids.Spare)
 	}
 	messages.Bytes += messages.Kept * messageRowBytes

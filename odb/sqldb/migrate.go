@@ -20,9 +20,9 @@ type migrator struct {
 	dialect *dialect
 	steps   []step
 	log     *slog.Logger
-	asItIs  bool // no step is made
-
-	additions []step // see durableSteps; they are made even with asItIs
+	asItIs  func() bool // see Config.AsItIs
+	// mayChangeTables limits asItIs to a database that is usable as it is.
+	mayChangeTables bool
 
 	// For tests: after is called after a step and its journal row, cut between
 	// the two; unlocked leaves the lock out of stepwise.
@@ -43,15 +43,40 @@ type session interface {
 	QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row
 }
 
-func (m *migrator) run(ctx context.Context) error {
-	// A database that is up to date is not written to: it may have no room.
-	if at, err := appliedSchema(ctx, m.db, m.dialect); err == nil && at >= len(m.steps) && at <= m.newest() && len(m.steps) > 0 {
-		if done, err := additionsDone(ctx, m.db, m.dialect); err != nil || done >= len(m.additions) {
-			return err
-		}
-	} else if err == nil && m.asItIs {
-		return &odb.Error{Kind: odb.Conflict, Err: &odb.Unmigrated{At: at, Wanted: len(m.steps)}}
+// open runs the pending migrations, as far as asItIs permits. It reports whether any are deferred.
+// A database that is up to date is not written to, because its disk may be full.
+func (m *migrator) open(ctx context.Context) (deferred bool, err error) {
+	j, err := readJournal(ctx, m.db, m.dialect)
+	if err != nil {
+		return false, m.run(ctx) // it retries, and explains an unfit server
 	}
+	pending, err := j.pending(m.steps)
+	switch {
+	case err != nil || len(pending) == 0:
+		return false, err
+	case m.asItIs == nil || !m.asItIs():
+		return false, m.run(ctx)
+	case !changesTables(pending):
+		return true, nil
+	case m.mayChangeTables:
+		return false, m.run(ctx)
+	}
+	return false, &odb.Error{Kind: odb.Conflict, Err: &odb.Unmigrated{At: j.schema, Wanted: len(m.steps)}}
+}
+
+// finishMigration runs the migrations that [Open] deferred, once [Config.AsItIs] permits it.
+// The caller must not be in a transaction.
+func (db *DB) finishMigration(ctx context.Context) {
+	m := db.deferred.Load()
+	if m == nil || m.asItIs() || !db.deferred.CompareAndSwap(m, nil) {
+		return
+	}
+	if err := m.run(ctx); err != nil {
+		db.log.WarnContext(ctx, "cannot record the new schema; the ODB remains usable, and the next start retries", "error", err)
+	}
+}
+
+func (m *migrator) run(ctx context.Context) error {
 	err := m.fit(ctx)
 	if err != nil {
 		return err
@@ -69,14 +94,6 @@ func (m *migrator) run(ctx context.Context) error {
 		}
 	}
 	return err
-}
-
-// newest returns the highest schema that the migrator accepts.
-func (m *migrator) newest() int {
-	if len(m.additions) > 0 {
-		return max(len(m.steps), workflowSchema)
-	}
-	return len(m.steps)
 }
 
 // fit refuses a server on which the first step would be left half done.
@@ -169,38 +186,45 @@ func (m *migrator) lock(ctx context.Context, s session) error {
 
 // missing makes the steps that the journal does not have.
 func (m *migrator) missing(ctx context.Context, s session) error {
-	var done int
-	if err := s.QueryRowContext(ctx, m.dialect.statement(schemaVersion)).Scan(&done); err != nil {
-		return fmt.Errorf("read journal: %w", err)
+	var j journalRows
+	if err := j.read(ctx, s, m.dialect); err != nil {
+		return err
 	}
-	if done > m.newest() {
-		return &odb.Error{Kind: odb.Conflict, Err: &odb.SchemaTooNew{At: done, Supported: m.newest()}}
+	pending, err := j.pending(m.steps)
+	if err != nil || len(pending) == 0 {
+		return err
 	}
-	for v := done + 1; v <= len(m.steps); v++ {
-		if err := m.step(ctx, s, m.steps[v-1], v, v == done+1); err != nil {
-			return fmt.Errorf("step %d (%s): %w", v, m.steps[v-1].name, err)
+	for i, next := range pending {
+		if err := m.step(ctx, s, next, !changesTables(pending[:i])); err != nil {
+			return fmt.Errorf("step %d (%s): %w", next.schema, next.name, err)
 		}
 	}
-	if done < len(m.steps) {
-		m.log.InfoContext(ctx, "database migrated", "from", done, "to", len(m.steps))
-	}
-	return m.add(ctx, s)
+	m.log.InfoContext(ctx, "database migrated", "from", j.schema, "to", len(m.steps))
+	return nil
 }
 
-// step makes one step and journals it. The first open step may have been made
+// step makes one step and journals it. The first open statement may have been run
 // by a migrator that died before it could journal it.
-func (m *migrator) step(ctx context.Context, s session, st step, version int, first bool) error {
-	_, err := s.ExecContext(ctx, m.dialect.expand(st.text))
-	resumed := err != nil && first && !m.dialect.ddlInTx &&
-		(m.dialect.exists(err) || m.dialect.classOf(err) == classUnique)
-	if err != nil && !resumed {
+func (m *migrator) step(ctx context.Context, s session, next migration, first bool) error {
+	if next.text != "" {
+		_, err := s.ExecContext(ctx, m.dialect.expand(next.text))
+		if resumed := first && m.alreadyDone(err); err != nil && !resumed {
+			return err
+		}
+	}
+	if err := hook(m.cut, next.row); err != nil {
 		return err
 	}
-	if err := hook(m.cut, version); err != nil {
-		return err
+	_, err := s.ExecContext(ctx, m.dialect.expand(insertStep), next.row, next.name)
+	if next.text == "" && m.alreadyDone(err) { // by a running node; see durableTx.require
+		err = nil
 	}
-	_, err = s.ExecContext(ctx, m.dialect.expand(insertStep), version, st.name)
-	return errors.Join(err, hook(m.after, version))
+	return errors.Join(err, hook(m.after, next.row))
+}
+
+// alreadyDone reports whether a statement outside a transaction failed because its result exists.
+func (m *migrator) alreadyDone(err error) bool {
+	return err != nil && !m.dialect.ddlInTx && (m.dialect.exists(err) || m.dialect.classOf(err) == classUnique)
 }
 
 func hook(f func(int) error, version int) error {
@@ -223,19 +247,9 @@ func (d *dialect) hasJournal(ctx context.Context, s session) (bool, error) {
 	return n > 0, nil
 }
 
-// appliedSchema returns the newest migration of a database that may have no tables.
-func appliedSchema(ctx context.Context, db *sql.DB, d *dialect) (int, error) {
-	var version int
-	there, err := d.hasJournal(ctx, db)
-	if !there || err != nil {
-		return 0, d.typed(ctx, "read schema", "", err)
-	}
-	err = db.QueryRowContext(ctx, d.statement(schemaVersion)).Scan(&version)
-	return version, d.typed(ctx, "read schema", "", err)
-}
-
 // Plan returns the schema that a database is at and the names of the migrations
-// that [Open] would make. It changes nothing.
+// that [Open] would make. It changes nothing. With [Config.AsItIs], there are none
+// if the database is usable as it is.
 func Plan(ctx context.Context, cfg Config) (schema int, open []string, err error) {
 	const op = planOp
 	dsn, err := odb.ParseDSN(cfg.DSN)
@@ -251,31 +265,26 @@ func Plan(ctx context.Context, cfg Config) (schema int, open []string, err error
 		return 0, nil, d.typed(ctx, op, dsn.Where(), err)
 	}
 	defer func() { err = errors.Join(err, p.close()) }()
-	if schema, err = appliedSchema(ctx, p.read, d); err != nil {
+	j, err := readJournal(ctx, p.read, d)
+	if err != nil {
 		return 0, nil, err
 	}
-	if open, err = stepsAfter(schema, dsn.Where()); err != nil {
-		return schema, nil, err
-	}
-	added := 0
-	if schema > 0 {
-		added, err = additionsDone(ctx, p.read, d)
-	}
-	for _, s := range additiveSteps()[min(added, len(additiveSteps())):] {
-		open = append(open, s.name)
-	}
-	return schema, open, d.typed(ctx, op, dsn.Where(), err)
+	open, err = j.plan(dsn.Where(), cfg.AsItIs != nil && cfg.AsItIs())
+	return j.schema, open, err
 }
 
 const planOp = "plan migrations"
 
-// stepsAfter returns the names of the migrations that follow a schema.
-func stepsAfter(schema int, where string) (open []string, err error) {
-	if schema > MaxSchemaVersion() {
-		return nil, odb.Errorf(odb.Conflict, planOp, where, "%w", &odb.SchemaTooNew{At: schema, Supported: MaxSchemaVersion()})
+func (j *journalRows) plan(where string, asItIs bool) (names []string, err error) {
+	pending, err := j.pending(steps())
+	if err != nil {
+		return nil, odb.Errorf(odb.Conflict, planOp, where, "%w", err)
 	}
-	for _, s := range steps()[min(schema, SchemaVersion()):] {
-		open = append(open, s.name)
+	if asItIs && !changesTables(pending) {
+		return nil, nil
 	}
-	return open, nil
+	for _, m := range pending {
+		names = append(names, m.name)
+	}
+	return names, nil
 }

@@ -1,6 +1,7 @@
 package sqldb
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"errors"
@@ -71,6 +72,11 @@ func journal(t *testing.T, db *sql.DB) []string {
 	return out
 }
 
+// tableMigrations returns the migrations that have a statement.
+func tableMigrations() []migration {
+	return slices.DeleteFunc(migrations(steps()), func(m migration) bool { return m.text == "" })
+}
+
 // works checks that a file is a whole ODB.
 func works(t *testing.T, path string) {
 	t.Helper()
@@ -138,13 +144,13 @@ func crashInEachStep(t *testing.T, set func(*migrator, func(int) error), open fu
 			return nil
 		})
 		err := m.run(t.Context())
-		if n == 0 && err != nil || n > 0 && !errors.Is(err, errCrash) {
+		if n == 0 && err != nil || n != 0 && !errors.Is(err, errCrash) {
 			t.Errorf("cut in step %d of %d, the migration ended with %v", n, len(m.steps), err)
 		}
 		if err := end(); err != nil {
 			t.Fatal(err)
 		}
-		if n > 0 {
+		if n != 0 {
 			m, end = open()
 		}
 	}
@@ -154,10 +160,10 @@ func crashInEachStep(t *testing.T, set func(*migrator, func(int) error), open fu
 func deadlySteps(d *dialect) []int {
 	var out []int
 	had := map[string]bool{}
-	for i, s := range steps() {
-		sort := strings.Join(strings.Fields(s.text)[:2], " ")
+	for _, s := range migrations(steps()) {
+		sort := strings.Join(strings.Fields(cmp.Or(s.text, "no statement"))[:2], " ")
 		if !d.ddlInTx || !had[sort] {
-			out = append(out, i+1)
+			out = append(out, s.row)
 		}
 		had[sort] = true
 	}
@@ -199,7 +205,7 @@ func TestMigrateRefusesNewer(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := Open(t.Context(), Config{DSN: "sqlite:" + path, Log: slog.New(slog.DiscardHandler)})
-	want := fmt.Sprintf("schema 99, but this binary supports only up to %d", MaxSchemaVersion())
+	want := fmt.Sprintf("schema 99, but this binary supports only up to %d", SchemaVersion())
 	if odb.KindOf(err) != odb.Conflict || !strings.Contains(err.Error(), want) {
 		t.Errorf("Open() = %v, want a conflict with %q", err, want)
 	}
@@ -257,7 +263,7 @@ func TestMigrationIsNotMadeYet(t *testing.T) {
 		t.Fatal(err)
 	}
 	before := journal(t, m.db)
-	_, err := Open(t.Context(), Config{DSN: "sqlite:" + path, AsItIs: true})
+	_, err := Open(t.Context(), Config{DSN: "sqlite:" + path, AsItIs: func() bool { return true }})
 	late, ok := errors.AsType[*odb.Unmigrated](err)
 	if !ok || late.At != len(all)-1 || late.Wanted != len(all) {
 		t.Errorf("opened as it is: %v", err)

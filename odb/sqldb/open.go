@@ -16,13 +16,16 @@ import (
 type Config struct {
 	DSN string       // see [odb.ParseDSN]; required
 	Log *slog.Logger // nil means slog.Default()
-	// AsItIs refuses a database whose tables are not up to date, instead of changing them.
-	AsItIs bool
+	// AsItIs reports whether migrations are forbidden; nil allows them. Open then rejects a database
+	// whose tables are not up to date. If only its schema number is not, the first write after AsItIs
+	// has turned false raises it.
+	AsItIs func() bool
 	// Clock judges the certificate of a database server, and tells the time where the database
 	// is a file. nil means the clock of the system.
 	Clock func() time.Time
 
 	openerOf func(dsn odb.DSN) (*dialect, opener) // for tests: what speaks to other databases
+	replica  bool                                 // see [OpenReplicaAsItIs]
 }
 
 // DB is a database that keeps an ODB. It implements [odb.Store]; any number of
@@ -36,6 +39,7 @@ type DB struct {
 	where    string    // file or host, for people
 	log      *slog.Logger
 	closed   atomic.Bool
+	deferred atomic.Pointer[migrator] // see finishMigration
 
 	writeSlots, readSlots slots
 
@@ -83,9 +87,13 @@ func Open(ctx context.Context, cfg Config) (*DB, error) {
 		return nil, d.typed(ctx, "open ODB", dsn.Where(), d.unwritable(dsn.Where(), err))
 	}
 	db := &DB{patience: usualPatience, freezeFor: usualFreeze, dialect: d, where: p.where, polls: p.poll, sessions: p.sessions, log: cmp.Or(cfg.Log, slog.Default()).With("component", "odb")}
-	m := migrator{db: p.write, dialect: d, steps: steps(), additions: additiveSteps(), log: db.log, asItIs: cfg.AsItIs}
-	if err := m.run(ctx); err != nil {
+	m := &migrator{db: p.write, dialect: d, steps: steps(), log: db.log, asItIs: cfg.AsItIs, mayChangeTables: cfg.replica}
+	deferred, err := m.open(ctx)
+	if err != nil {
 		return nil, errors.Join(d.typed(ctx, "migrate ODB", p.where, d.unwritable(p.where, err)), p.close())
+	}
+	if deferred {
+		db.deferred.Store(m)
 	}
 	preparing, err := prepareLazily(ctx, p.write, d)
 	if err == nil {

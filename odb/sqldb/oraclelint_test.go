@@ -25,7 +25,7 @@ func oracleTexts() map[string]string {
 			texts[fmt.Sprint("statement ", s)] = text
 		}
 	}
-	for i, s := range slices.Concat(steps(), additiveSteps()) {
+	for i, s := range tableMigrations() {
 		texts[fmt.Sprintf("step %d (%s)", i+1, s.name)] = d.expand(s.text)
 	}
 	for i, text := range wholeTexts() {
@@ -75,7 +75,7 @@ func newOracleLint() *oracleLint {
 	for _, name := range regexp.MustCompile(`\b(odb_\w+)`).FindAllString(journalTable, -1) {
 		l.names[name] = true
 	}
-	for _, s := range slices.Concat(steps(), additiveSteps()) {
+	for _, s := range tableMigrations() {
 		for _, name := range regexp.MustCompile(`\bodb_\w+`).FindAllString(s.text, -1) {
 			l.names[name] = true
 		}

@@ -231,7 +231,7 @@ func (db *DB) Storage(ctx context.Context, keep odb.Retention, running int64) (o
 			return err
 		}
 		return t.durable(func(t *durableTx) (err error) {
-			if out.Messages, err = t.messageUsage(); err != nil || t.schema < workflowSchema {
+			if out.Messages, err = t.messageUsage(); err != nil {
 				return err
 			}
 			runs, err := t.workflowUsage(keep)

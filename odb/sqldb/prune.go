@@ -53,9 +53,6 @@ func (db *DB) PruneDurable(ctx context.Context) (int, error) {
 }
 
 func (t *durableTx) prunable() (p prunable, err error) {
-	if t.schema < durableSchema {
-		return p, nil
-	}
 	err = t.each(expiredMessageIDs, []any{t.now, int64(maxStepRows)}, func(rows *sql.Rows) error {
 		p.ids++
 		return rows.Scan(&p.until)

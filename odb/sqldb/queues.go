@@ -335,9 +335,6 @@ func (db *DB) QueueStates(ctx context.Context) (states []odb.QueueState, err err
 func (t *durableTx) queueStates() ([]odb.QueueState, error) { return t.queueStatesBy(allQueues) }
 
 func (t *durableTx) queueStatesBy(query statement) (states []odb.QueueState, err error) {
-	if t.schema < durableSchema {
-		return nil, nil
-	}
 	err = t.each(query, nil, func(rows *sql.Rows) error {
 		var s odb.QueueState
 		var topic sql.NullString

@@ -52,6 +52,12 @@ const replayTables = `
 // read; nothing that is stored depends on it. What is replayed gets to the disk some time
 // later: a crash takes the newest operations.
 func OpenReplica(ctx context.Context, path string, clock func() time.Time, log *slog.Logger) (*Replica, error) {
+	return OpenReplicaAsItIs(ctx, path, clock, log, nil)
+}
+
+// OpenReplicaAsItIs is [OpenReplica] with [Config.AsItIs], except that it creates or migrates a file
+// that is not usable as it is.
+func OpenReplicaAsItIs(ctx context.Context, path string, clock func() time.Time, log *slog.Logger, asItIs func() bool) (*Replica, error) {
 	if err := writebehind.Recover(path); err != nil {
 		return nil, odb.Errorf(odb.Unavailable, "open replica", path, "%w", err)
 	}
@@ -75,7 +81,7 @@ func OpenReplica(ctx context.Context, path string, clock func() time.Time, log *
 			},
 		})
 	}
-	db, err := Open(ctx, Config{DSN: "sqlite:" + path, Log: log, openerOf: func(odb.DSN) (*dialect, opener) { return d, open }})
+	db, err := Open(ctx, Config{DSN: "sqlite:" + path, Log: log, AsItIs: asItIs, replica: true, openerOf: func(odb.DSN) (*dialect, opener) { return d, open }})
 	if err != nil {
 		r.files.Close()
 		return nil, err
@@ -121,6 +127,7 @@ func (r *Replica) Position(ctx context.Context) (position uint64, at time.Time, 
 // as a full disk: then nothing of all this happened. One call at a time.
 func (r *Replica) Replay(ctx context.Context, operations []Operation) ([][]byte, error) {
 	const op = "replay operations"
+	r.finishMigration(ctx)
 	t, err := r.write.db.BeginTx(ctx, nil)
 	if err != nil {
 		return nil, r.dialect.typed(ctx, op, r.where, r.dialect.unwritable(r.where, err))

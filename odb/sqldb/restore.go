@@ -113,16 +113,9 @@ func (l *loader) load() (DumpSummary, error) {
 	if err != nil {
 		return sum, err
 	}
-	if sum.Schema > MaxSchemaVersion() {
+	if sum.Schema > SchemaVersion() {
 		return sum, &odb.Error{Kind: odb.Conflict, Err: fmt.Errorf(
-			"the dump has schema %d, but this binary supports only up to %d; use a newer version of Signalbox", sum.Schema, MaxSchemaVersion())}
-	}
-	// An emptied database may have been at a higher schema.
-	if _, err = l.run(deleteVersion, int64(max(durableSchema, sum.Schema+1))); err == nil {
-		err = l.activate(sum.Schema)
-	}
-	if err != nil {
-		return sum, err
+			"the dump has schema %d, but this binary supports only up to %d; use a newer version of Signalbox", sum.Schema, SchemaVersion())}
 	}
 	left := tables()
 	for {

@@ -17,7 +17,7 @@ func newBatchLoader(t *tx, tab table) (*batchLoader, bool) {
 		"odb_workflow_run":   {insertWorkflowRun, insertWorkflowRun16},
 		"odb_workflow_event": {insertWorkflowEvent, insertWorkflowEvent16},
 	}[tab.name]
-	return &batchLoader{t: durableTx{tx: t}, one: inserts[0], several: inserts[1], hasBody: tab.name != "odb_workflow_run"}, ok
+	return &batchLoader{t: durableTx{tx: t, schema: SchemaVersion()}, one: inserts[0], several: inserts[1], hasBody: tab.name != "odb_workflow_run"}, ok
 }
 
 // add defers the insertion of a row.

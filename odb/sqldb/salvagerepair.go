@@ -51,32 +51,30 @@ func (s *salvager) repair(ctx context.Context) error {
 	return s.exec(ctx, `DELETE FROM odb_token WHERE account NOT IN (SELECT name FROM odb_account)`)
 }
 
-// repairVersion restores the schema version and the revision, and cancels an interrupted copy.
+// repairVersion checks the schema version, restores the revision, and cancels an interrupted copy.
 func (s *salvager) repairVersion(ctx context.Context) error {
 	// Versions are consecutive, so one after a gap is damaged.
 	if err := s.exec(ctx, `DELETE FROM odb_schema WHERE version - sign(version) NOT IN (SELECT version FROM odb_schema)`); err != nil {
 		return err
 	}
-	var newest, oldest int
+	var newest int
 	var moved bool
-	err := s.sql.QueryRowContext(ctx, `SELECT MAX(version), MIN(version), EXISTS (SELECT 1 FROM odb_revision WHERE id > ?)
-		OR EXISTS (SELECT 1 FROM odb_meta WHERE name = ?) FROM odb_schema`, int64(modeMoved), markMoved).Scan(&newest, &oldest, &moved)
+	err := s.sql.QueryRowContext(ctx, `SELECT MAX(version), EXISTS (SELECT 1 FROM odb_revision WHERE id > ?)
+		OR EXISTS (SELECT 1 FROM odb_meta WHERE name = ?) FROM odb_schema`, int64(modeMoved), markMoved).Scan(&newest, &moved)
 	switch {
 	case err != nil:
 		return err
-	case newest > MaxSchemaVersion() || -oldest > len(additiveSteps()):
+	case newest > SchemaVersion():
 		return errors.New("the ODB was written by a newer version of Signalbox; salvage it with that version")
 	case moved:
 		return errors.New("the ODB has moved from this database to another one; set odb in node.toml to its new location")
-	case newest < durableSchema && lostRows(s.report, "odb_schema"):
-		err = s.exec(ctx, sqliteDialect().textOf(insertVersion), durableSchema)
 	}
 	s.rebuilt("odb_schema", "odb_revision")
-	return errors.Join(err, s.exec(ctx, `
+	return s.exec(ctx, `
 		UPDATE odb_revision SET rev = (SELECT MAX(rev) FROM (SELECT rev FROM odb_revision UNION ALL SELECT rev FROM odb_change_set
 			UNION ALL SELECT rev FROM odb_change UNION ALL SELECT rev FROM odb_definition)) WHERE id = 1;
 		DELETE FROM odb_revision WHERE id > 2;
-		DELETE FROM odb_meta WHERE name IN ('`+markFrozen+`', '`+markArriving+`')`))
+		DELETE FROM odb_meta WHERE name IN ('`+markFrozen+`', '`+markArriving+`')`)
 }
 
 // repairHistory rebuilds lost definitions from a complete change log. An incomplete log could

@@ -6,7 +6,7 @@ import "slices"
 // can resume between two of them. A released step never changes.
 type step struct {
 	name string // told in errors and kept in the journal
-	text string // for every dialect, see dialect.expand
+	text string // for every dialect, see dialect.expand; empty if it only completes a schema, see migrations
 }
 
 // journalTable is made before all steps. Row 0 is the migrators' lock, every
@@ -21,7 +21,10 @@ const journalTable = `CREATE TABLE odb_schema (
 // Types are portable: no empty text (Oracle holds it to be NULL), times in
 // microseconds, flags 0 or 1, names of at most 30 bytes, no generated key.
 func steps() []step {
-	return slices.Concat(definitionSteps(), logSteps(), otherSteps(), auditSteps(), copySteps(), memberSteps(), pastSteps(), balancerSteps(), runSteps(), onceSteps())
+	return slices.Concat(definitionSteps(), logSteps(), otherSteps(), auditSteps(), copySteps(), memberSteps(), pastSteps(), balancerSteps(), runSteps(), onceSteps(), []step{
+		{"messages", ""},  // after durableSteps
+		{"workflows", ""}, // after workflowSteps
+	})
 }
 
 func definitionSteps() []step {

@@ -33,6 +33,7 @@ func serverTests() []serverTest {
 		{"migrators at once", serverMigratesWithManyAtOnce},
 		{"migrators that crash", serverMigratesAfterCrash},
 		{"newer schema", serverRefusesNewerSchema},
+		{"released schemas", func(t *testing.T, s *testServer) { migratesReleasedSchemas(t, s.fresh) }},
 		{"faults", serverFaults},
 		{"opening", serverOpens},
 		{"batches", serverBatches},
@@ -169,7 +170,7 @@ func migratorAt(t *testing.T, text string) (m *migrator, end func() error) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &migrator{db: p.write, dialect: d, steps: steps(), additions: additiveSteps(), log: slog.New(slog.DiscardHandler)}, p.close
+	return &migrator{db: p.write, dialect: d, steps: steps(), log: slog.New(slog.DiscardHandler)}, p.close
 }
 
 func serverMigratesAfterCrash(t *testing.T, s *testServer) {

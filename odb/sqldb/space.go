@@ -86,15 +86,11 @@ func recoverFile(path string) error {
 	return unavailable(err)
 }
 
-// makeSpace reports whether a transaction that failed on a full disk is worth another attempt. A
-// database with messages releases its ballast and restarts its write-ahead log, so that it can drain.
+// makeSpace reports whether a transaction that failed on a full disk is worth another attempt. The
+// database releases its ballast and restarts its write-ahead log, so that its messages can drain.
 func (db *DB) makeSpace(ctx context.Context, err error) bool {
 	// The driver reports most writes to a full disk as I/O errors.
 	if c := db.dialect.classOf(err); c != classFull && c != classAway || !db.lowOnDisk() || replayOf(ctx) != nil {
-		return false
-	}
-	var schema int
-	if db.glance(ctx, schemaVersion, nil, &schema) != nil || schema < durableSchema {
 		return false
 	}
 	released := ballastOf(db.where).Release()

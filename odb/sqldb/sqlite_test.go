@@ -91,7 +91,7 @@ func TestCatalogueExpands(t *testing.T) {
 	d := sqliteDialect()
 	d.numbered, d.limit = ":", "FETCH FIRST ? ROWS ONLY"
 	texts := []string{d.expand(journalTable)}
-	for _, s := range steps() {
+	for _, s := range tableMigrations() {
 		texts = append(texts, d.expand(s.text))
 	}
 	for s := range statements {

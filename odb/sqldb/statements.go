@@ -213,9 +213,8 @@ const (
 	insertMeta
 	deleteMeta
 
-	lowestVersion
+	journalRange
 	insertVersion
-	deleteVersion
 	beginDurable
 
 	lockQueues

@@ -14,7 +14,7 @@ import (
 // prepare them.
 type table struct {
 	name    string
-	since   int // the migration that made it
+	since   int // the schema that added it
 	columns []column
 	where   string // restricts the rows that are content; empty for all
 	order   string // the primary key
@@ -27,7 +27,7 @@ type column struct {
 	kind     string // as in the schema: "INT", "FLAG", "ID", "TEXT", "DOC" or "BLOB"
 	limit    int    // of a TEXT, in characters
 	nullable bool
-	since    int    // the migration that made it
+	since    int    // the schema that added it
 	read     string // the expression that reads it; empty: its name
 	write    string // the expression that writes it; empty: its placeholder
 	loose    bool   // differs between equal contents
@@ -56,19 +56,13 @@ var parsedTables = sync.OnceValue(parseTables)
 // parseTables reads the tables from the migrations, so that none is forgotten.
 func parseTables() []table {
 	var all []table
-	for n, s := range slices.Concat(steps(), additiveSteps()) {
-		since := n + 1
-		if since > SchemaVersion()+len(durableSteps()) {
-			since = workflowSchema
-		} else if since > SchemaVersion() {
-			since = durableSchema
-		}
+	for _, s := range migrations(steps()) {
 		if m := createdTable.FindStringSubmatch(s.text); m != nil {
-			all = append(all, newTable(m[1], s.text, since))
+			all = append(all, newTable(m[1], s.text, s.schema))
 		}
 		if m := addedColumn.FindStringSubmatch(s.text); m != nil {
 			i := slices.IndexFunc(all, func(t table) bool { return t.name == m[1] })
-			all[i].columns = append(all[i].columns, newColumn(m[2:], since))
+			all[i].columns = append(all[i].columns, newColumn(m[2:], s.schema))
 		}
 	}
 	for i := range all {

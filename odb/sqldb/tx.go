@@ -46,6 +46,9 @@ func (db *DB) change(ctx context.Context, op, key string, work func(*tx) error) 
 // revise is change for work that begins with the counter of revisions, which is a
 // gate itself.
 func (db *DB) revise(ctx context.Context, op, key string, work func(*tx) error) error {
+	if replayOf(ctx) == nil {
+		db.finishMigration(ctx)
+	}
 	err := db.admitted(ctx, func() error { return db.retried(ctx, op, work) })
 	return db.dialect.typed(ctx, op, key, err)
 }

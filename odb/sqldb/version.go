@@ -1,8 +1,4 @@
 package sqldb
 
-// SchemaVersion returns the schema to which this binary migrates every database that it opens.
+// SchemaVersion returns the schema to which this binary migrates a database. It rejects newer ones.
 func SchemaVersion() int { return len(steps()) }
-
-// MaxSchemaVersion returns the newest schema that this binary supports. A database reaches it
-// when it stores its first workflow run.
-func MaxSchemaVersion() int { return max(SchemaVersion(), workflowSchema) }

@@ -32,28 +32,6 @@ func changeRunsIn(t testing.TB, db *DB, changes []odb.WorkflowChange) {
 	}
 }
 
-func TestWorkflowSchemaRisesOnFirstRun(t *testing.T) {
-	t.Parallel()
-	ctx, db := t.Context(), openDSN(t, "sqlite:"+newFile(t))
-	mustDo(t, publish(ctx, db, "q", 1, 1))
-	stale := newRuns(0, 1, odb.WorkflowWaiting)
-	stale[0].Run.Version = 2
-	_, err := db.ChangeWorkflowRuns(ctx, stale)
-	mustDo(t, err)
-	if text, sum := dump(t, db); sum.Schema != durableSchema || bytes.Contains(text, []byte("odb_workflow")) {
-		t.Errorf("without runs, the dump has schema %d and the tables %v", sum.Schema, sum.Tables)
-	}
-	changeRunsIn(t, db, newRuns(0, 1, odb.WorkflowWaiting))
-	text, _ := dump(t, db)
-	copied := openDSN(t, "sqlite:"+newFile(t))
-	_, err = copied.Restore(ctx, bytes.NewReader(text), nil)
-	mustDo(t, err)
-	h, err := copied.ReadWorkflowRun(ctx, stale[0].Run.Key)
-	if _, sum := dump(t, copied); err != nil || sum.Schema != workflowSchema || h.Run.State != odb.WorkflowWaiting {
-		t.Errorf("the copy has schema %d and %+v, %v; want %d and a waiting run", sum.Schema, h.Run, err, workflowSchema)
-	}
-}
-
 func TestSalvagePausesWorkflowRuns(t *testing.T) {
 	t.Parallel()
 	ctx, source, runs := t.Context(), openDSN(t, "sqlite:"+newFile(t)), newRuns(0, 30, odb.WorkflowWaiting)

@@ -157,9 +157,7 @@ func (w *workflowWriter) addOther(s statement, args ...any) {
 // write inserts new runs first and in the order of their keys, because an insert waits for another
 // transaction that writes the same key.
 func (w *workflowWriter) write() error {
-	if err := w.require(workflowSchema); err != nil {
-		return err
-	}
+	w.require(workflowSchema)
 	slices.SortFunc(w.created, func(a, b keyedRow) int { return strings.Compare(a.key, b.key) })
 	rows := make([][]any, len(w.created))
 	for i, row := range w.created {

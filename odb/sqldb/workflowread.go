@@ -65,7 +65,7 @@ func scanWorkflowHistory(rows *sql.Rows) (h odb.WorkflowHistory, err error) {
 // selectedStates returns the states in which a query can match. Each is queried separately, as one index range.
 func (t *durableTx) selectedStates(q odb.WorkflowQuery) []odb.WorkflowState {
 	unstorable := func(text string) bool { return textFault(text, odb.MaxWorkflowName) != "" }
-	if t.schema < workflowSchema || slices.ContainsFunc([]string{q.Workflow, q.Step, q.Reason, q.Hash, q.Search, q.AfterKey}, unstorable) {
+	if slices.ContainsFunc([]string{q.Workflow, q.Step, q.Reason, q.Hash, q.Search, q.AfterKey}, unstorable) {
 		return nil
 	}
 	states := workflowStates()

@@ -40,14 +40,10 @@ func PausedRunsNote(n int64) string {
 
 // repairWorkflows deletes the events of lost runs, whose keys can be used again, and gives each run a row for its body.
 func (s *salvager) repairWorkflows(ctx context.Context) error {
-	err := s.exec(ctx, `
+	return s.exec(ctx, `
 		DELETE FROM odb_workflow_event WHERE NOT EXISTS (SELECT 1 FROM odb_workflow_run r
 			WHERE r.run_key = odb_workflow_event.run_key AND r.event_count > odb_workflow_event.seq);
 		INSERT OR IGNORE INTO odb_workflow_event (run_key, seq, bytes) SELECT run_key, -1, 0 FROM odb_workflow_run`)
-	for version := durableSchema; err == nil && version <= workflowSchema; version++ {
-		err = s.exec(ctx, `INSERT OR IGNORE INTO odb_schema (version, name, at_us) SELECT ?, 'workflows', {NOW} FROM odb_workflow_run LIMIT 1`, version)
-	}
-	return err
 }
 
 // WorkflowRunsChangedAfter returns how many runs have a newer change, and at most limit of them, without

@@ -1,14 +1,13 @@
 package sqldb
 
-// workflowSchema is the schema of a database that has stored a workflow run. Like [durableSchema],
-// which it includes, older releases reject it, and [steps] needs a placeholder for it.
+// workflowSchema is the schema that adds the tables of [odb.Workflows].
 const workflowSchema = 37
 
 // bodyPosition is the position of a run's body among its events. Storing the body there keeps the
 // rows that lists and counts scan small.
 const bodyPosition = int64(-1)
 
-// workflowSteps create the tables of [odb.Workflows], in the same way as [durableSteps].
+// workflowSteps are the statements of [workflowSchema].
 func workflowSteps() []step {
 	return []step{
 		// due_us is 0 if there is no due time. queue and seq identify the message that was enqueued when

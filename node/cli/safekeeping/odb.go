@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -176,18 +175,14 @@ func (a *app) migrate(ctx context.Context, dsn string, plan bool) error {
 	}
 	return a.Show(m, func(o *screen.Screen) {
 		switch {
-		case m.Applied && m.Schema >= m.Latest:
-			o.Line("The missing tables were added; the schema remains at version %d.", m.Schema)
 		case m.Applied:
 			o.Line("The schema is now at version %d (previously %d).", m.Latest, m.Schema)
 		case len(m.Steps) == 0:
 			o.Line("The schema is up to date at version %d.", m.Schema)
-		case m.Schema >= m.Latest:
-			o.Line("The schema is at version %d; tables and indexes to add: %s.", m.Schema, strings.Join(m.Steps, ", "))
 		default:
 			o.Line("The schema is at version %d; %s to reach version %d:", m.Schema, screen.Plural(len(m.Steps), "step"), m.Latest)
-			for i, name := range m.Steps {
-				o.Line("  %d  %s", min(m.Schema+i+1, m.Latest), name) // added tables do not raise the version
+			for _, name := range m.Steps {
+				o.Line("  %s", name)
 			}
 		}
 	})

@@ -10,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"signalbox.internal/node"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
@@ -29,7 +28,7 @@ func (a *app) process(cfg config.Config, manager *systemd.Notifier) (*upgrade.Pr
 		return nil, err
 	}
 	return upgrade.New(upgrade.Config{
-		Version: a.Version(), Schema: node.ODBSchema(), Program: a.installedBinary(), Running: a.Env.Program, Args: a.Env.Args, Environ: os.Environ(), //nolint:forbidigo // the next program gets the whole environment
+		Version: a.Version(), Program: a.installedBinary(), Running: a.Env.Program, Args: a.Env.Args, Environ: os.Environ(), //nolint:forbidigo // the next program gets the whole environment
 		Stdin: a.Env.Stdin, Stdout: a.Env.Stdout, Stderr: a.Env.Stderr,
 		Manager: manager, Supervised: a.Getenv(command.SupervisedEnv) == "1", Log: a.logger(cfg), Binaries: binaries, ReloadBinaries: a.binaries,
 	})

@@ -31,7 +31,7 @@ func (a *app) runWitness(ctx context.Context, args []string) error {
 	process := upgrade.Member{ODB: func() string { return "" }, Restart: func() { stop(node.ErrRestart) }, NoHandover: true}
 	if a.Env.Program != "" {
 		process.Process, err = upgrade.New(upgrade.Config{
-			Version: a.Version(), Schema: node.ODBSchema(), Program: a.Env.Program, Args: args, Environ: os.Environ(), Log: log, //nolint:forbidigo // a new binary is checked with the whole environment
+			Version: a.Version(), Program: a.Env.Program, Args: args, Environ: os.Environ(), Log: log, //nolint:forbidigo // a new binary is checked with the whole environment
 		})
 		if err != nil {
 			return err

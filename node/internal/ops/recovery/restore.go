@@ -139,7 +139,7 @@ func (r *restorer) check(ctx context.Context) error {
 	if err == nil {
 		err = checkParts(r.sum.Names)
 	}
-	if mine := sqldb.MaxSchemaVersion(); err == nil && r.sum.Schema > mine {
+	if mine := sqldb.SchemaVersion(); err == nil && r.sum.Schema > mine {
 		err = fmt.Errorf("%w: its ODB schema is version %d, but this release supports %d", backup.ErrNewer, r.sum.Schema, mine)
 	}
 	if err == nil {

@@ -18,6 +18,11 @@ func rejectReplicated(op, dsn, advice string) error {
 	return odb.Errorf(odb.Invalid, op, odb.Replicated, "this ODB is replicated on the nodes: %s", advice)
 }
 
+// asItIs returns the configuration that opens a database without migrating it.
+func asItIs(dsn string, log *slog.Logger) sqldb.Config {
+	return sqldb.Config{DSN: dsn, Log: log, AsItIs: func() bool { return true }}
+}
+
 // Check verifies the integrity of the database at dsn without changing it. It rejects a replicated ODB.
 func Check(ctx context.Context, dsn string, log *slog.Logger) (odb.CheckReport, error) {
 	if err := rejectReplicated("check ODB", dsn, "omit --odb and run the command on a node's host"); err != nil {
@@ -64,13 +69,13 @@ func Reopen(ctx context.Context, dsn string, log *slog.Logger) error {
 	if err := rejectReplicated("reopen ODB", dsn, "it cannot be reopened after a move; move the ODB back with \"signalbox odb copy --to replicated\""); err != nil {
 		return err
 	}
-	cfg := sqldb.Config{DSN: dsn, Log: log}
-	schema, _, err := sqldb.Plan(ctx, cfg) // Open would create the file and the tables
+	cfg := asItIs(dsn, log)
+	_, pending, err := sqldb.Plan(ctx, cfg) // Open would create the file
 	if err != nil {
 		return err
 	}
-	if schema < sqldb.SchemaVersion() {
-		return odb.Errorf(odb.Conflict, "reopen ODB", "", "its schema does not match this release")
+	if len(pending) > 0 {
+		return odb.Errorf(odb.Conflict, "reopen ODB", "", "its schema does not match this release; run \"signalbox odb migrate\" on it first")
 	}
 	db, err := sqldb.Open(ctx, cfg)
 	if err != nil {

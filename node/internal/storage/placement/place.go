@@ -51,7 +51,7 @@ func (p *Place) Open(ctx context.Context, dsn string) (odb.Store, error) {
 
 // database opens a database.
 func (p *Place) database(ctx context.Context, dsn string) (*sqldb.DB, error) {
-	return sqldb.Open(ctx, sqldb.Config{DSN: dsn, Log: p.Log, AsItIs: p.AsItIs != nil && p.AsItIs(), Clock: p.Clock})
+	return sqldb.Open(ctx, sqldb.Config{DSN: dsn, Log: p.Log, AsItIs: p.AsItIs, Clock: p.Clock})
 }
 
 // moves is what a node keeps of where its ODB has gone, since the mark is in the old

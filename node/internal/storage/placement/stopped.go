@@ -92,11 +92,11 @@ func (s *Stopped) movedTo(ctx context.Context, dsn string) *odb.Moved {
 	if isGroup(dsn) {
 		return nil // a node that used the group has recorded the move; see Place.Start
 	}
-	_, pending, err := sqldb.Plan(ctx, sqldb.Config{DSN: dsn, Log: s.place.Log})
+	_, pending, err := sqldb.Plan(ctx, asItIs(dsn, s.place.Log))
 	if err != nil || len(pending) > 0 {
 		return nil // the caller's operation reports the cause
 	}
-	db, err := sqldb.Open(ctx, sqldb.Config{DSN: dsn, Log: s.place.Log})
+	db, err := sqldb.Open(ctx, asItIs(dsn, s.place.Log))
 	if err != nil {
 		return nil // as above
 	}
