@@ -12,7 +12,7 @@ import (
 const (
 	hintMessage byte = 'H' // uvarint: a revision of the ODB
 	echoMessage byte = 'E' // uvarint: a number to come back; then the sender's name
-	backMessage byte = 'B' // uvarint: the number; uvarint: the clock in µs; uvarint: how well it is known
+	backMessage byte = 'B' // uvarint: the number; uvarint: the clock in µs; byte: its grade; byte: its standing
 	byeMessage  byte = 'G' // uvarint: 0; then the sender's name, who is about to end
 )
 

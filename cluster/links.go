@@ -125,19 +125,18 @@ func (g *Gossip) echoBack(seq uint64, name string) {
 	g.send(&node, append(msg, byte(vote.Grade), byte(vote.Standing))) //nolint:gosec // they are small
 }
 
-// readVote reads what a member says of the time. Older programs do not say how well they
-// know it.
+// readVote reads what a member says of the time.
 func readVote(b []byte) (clock.Vote, bool) {
 	us, size := binary.Uvarint(b)
-	if size <= 0 {
+	if size <= 0 || len(b) < size+2 {
 		return clock.Vote{}, false
 	}
 	v := clock.Vote{Time: time.UnixMicro(int64(us)), Grade: clock.Running} //nolint:gosec // a wrong clock convinces nobody
-	if grade, size := binary.Uvarint(b[size:]); size > 0 && grade <= uint64(clock.Synchronized) {
-		v.Grade = clock.Grade(grade) //nolint:gosec // it is small
+	if grade := b[size]; grade <= byte(clock.Synchronized) {
+		v.Grade = clock.Grade(grade)
 	}
-	if rest := b[size:]; len(rest) > 1 && rest[1] <= byte(clock.Stepped) {
-		v.Standing = clock.Standing(rest[1])
+	if standing := b[size+1]; standing <= byte(clock.Stepped) {
+		v.Standing = clock.Standing(standing)
 	}
 	return v, true
 }

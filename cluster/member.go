@@ -22,10 +22,10 @@ type Meta struct {
 	Roles    []string `json:"r,omitempty"`
 	Revision int64    `json:"v,omitempty"` // in force
 	Ready    bool     `json:"y,omitempty"`
-	Hops     bool     `json:"h,omitempty"` // it answers [HopProtocol]
+	Hops     bool     `json:"h,omitempty"` // always set; the previous release forwards no requests to a node without it
 	Jobs     bool     `json:"j,omitempty"` // it does runs of jobs
-	ODB      bool     `json:"o,omitempty"` // its ODB is available; older releases do not report it
-	Features bool     `json:"f,omitempty"` // it records its features in the ODB; older releases do not
+	ODB      bool     `json:"o,omitempty"` // its ODB is available
+	Features bool     `json:"f,omitempty"` // always set; the previous release ignores the features of a node without it
 	Partial  bool     `json:"a,omitempty"` // it cannot run some deployed services, so it prefers to forward requests
 	Version  string   `json:"b,omitempty"` // of the binary
 	Load     int      `json:"l,omitempty"` // requests in flight, roughly

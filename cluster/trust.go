@@ -18,16 +18,9 @@ import (
 // control port; without it a caller is a person.
 const PeerProtocol = "signalbox-peer/1"
 
-// The ALPN names by which a node hands requests of its clients on to another one, at the
-// control port too. After the handshake of the second, which proves that both are members,
-// they go on without encryption. By the last two, one connection carries many requests at a time.
-const (
-	HopProtocol      = "signalbox-hop/1"
-	PlainHopProtocol = "signalbox-plain-hop/1"
-
-	TrunkProtocol      = "signalbox-trunk/1"
-	PlainTrunkProtocol = "signalbox-plain-trunk/1"
-)
+// TrunkProtocol is the ALPN name by which a node forwards its clients' requests to another
+// node's control port. One connection carries many requests at a time.
+const TrunkProtocol = "signalbox-trunk/1"
 
 // RedisProtocol is the ALPN name by which a node reaches the data of the embedded Redis on
 // another one.
@@ -205,7 +198,7 @@ func (c PeerConfig) ClientTLS(want string, protocols ...string) *tls.Config {
 func (c PeerConfig) ServerTLS(protocols ...string) *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13, NextProtos: protocols, ClientAuth: tls.RequireAnyClientCert,
-		SessionTicketsDisabled: true, // nobody keeps them, and nothing may follow the handshake of a plain hop
+		SessionTicketsDisabled: true, // nobody keeps them
 		GetCertificate:         func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return c.Certificate(), nil },
 		VerifyConnection: func(state tls.ConnectionState) error {
 			_, err := c.Check(state)

@@ -80,7 +80,6 @@ func (n *Node) newMesh() *mesh.Mesh {
 		Nodes:           n.peers,
 		Balancer:        n.balancer,
 		ForwardOnly:     !n.cfg.HasRole(config.RoleServer),
-		Plaintext:       !n.cfg.EncryptRequests,
 		MaxHeader:       int(n.cfg.MaxHeader),
 		Log:             n.log,
 		MissingServices: n.services.Incomplete,

@@ -261,6 +261,9 @@ func Open(ctx context.Context, opts Options) (*Node, error) {
 	}
 	n.log = slog.New(n.book.Handler(cmp.Or(opts.Log, slog.Default()).With("node", opts.Config.Name).Handler()))
 	n.onClose(n.book.Close)
+	if n.cfg.Warning != "" {
+		n.log.WarnContext(ctx, "a setting has no effect", "detail", n.cfg.Warning)
+	}
 	for _, open := range []func(context.Context) error{
 		n.openFolder,
 		n.openTrust,

@@ -13,7 +13,7 @@ type Standing int
 
 // The standings. Their values are sent to other members.
 const (
-	Unconfirmed Standing = iota // also that of older releases
+	Unconfirmed Standing = iota // no other host's clock has agreed with it yet
 	Confirmed                   // another host's clock has agreed with it since its last step
 	Stepped                     // it has jumped, and the cluster has not followed
 )

@@ -42,8 +42,8 @@ type Beacon struct {
 	Control []string `json:"control,omitempty"` // host:port
 	Gossip  string   `json:"gossip,omitempty"`  // host:port
 	Ask     bool     `json:"ask,omitempty"`     // answer at once
-	// Setup marks a host that is waiting for setup. Cluster is empty, so earlier releases
-	// ignore it, and CA is its temporary certificate authority.
+	// Setup marks a host that is waiting for setup. Cluster is empty,
+	// and CA is its temporary certificate authority.
 	Setup bool `json:"setup,omitempty"`
 
 	From string `json:"-"` // the address that it came from, without a port

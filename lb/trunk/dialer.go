@@ -11,14 +11,12 @@ import (
 // Dialer opens streams to one peer. The streams share one multiplexed connection ([Trunk]), which is
 // dialed on demand and closed when its last stream closes. A Dialer is safe for concurrent use.
 type Dialer struct {
-	// Connect dials the peer. multiplexed reports whether the peer calls [Serve] on the connection.
-	// Older peers do not, and each Dial then returns a connection of its own. Required.
-	Connect func(context.Context) (nc net.Conn, multiplexed bool, err error)
+	// Connect dials the peer, which must call [Serve] on the connection. Required.
+	Connect func(context.Context) (net.Conn, error)
 
-	mu          sync.Mutex
-	current     *Trunk
-	dialing     *dialAttempt // nil unless a dial is in progress
-	unsupported bool         // the peer did not accept multiplexing last time
+	mu      sync.Mutex
+	current *Trunk
+	dialing *dialAttempt // nil unless a dial is in progress
 }
 
 // dialAttempt is a dial that concurrent callers share.
@@ -60,29 +58,23 @@ func (d *Dialer) openStreamOrJoinDial() (s net.Conn, attempt *dialAttempt, mustD
 		}
 		d.current = nil
 	}
-	if d.dialing != nil && !d.unsupported {
+	if d.dialing != nil {
 		return nil, d.dialing, false
 	}
 	d.dialing = &dialAttempt{done: make(chan struct{})}
 	return nil, d.dialing, true
 }
 
-// connect performs attempt: it dials the peer, starts multiplexing and returns the first stream. If the
-// peer does not support multiplexing, it returns the connection itself.
+// connect performs attempt: it dials the peer, starts multiplexing and returns the first stream.
 func (d *Dialer) connect(ctx context.Context, attempt *dialAttempt) (net.Conn, error) {
-	nc, multiplexed, err := d.Connect(ctx)
+	nc, err := d.Connect(ctx)
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.dialing == attempt {
-		d.dialing = nil
-	}
+	d.dialing = nil
 	attempt.err = err
 	defer close(attempt.done)
 	if err != nil {
 		return nil, err
-	}
-	if d.unsupported = !multiplexed; d.unsupported {
-		return nc, nil
 	}
 	d.current = newTrunk(nc, nil)
 	s := d.current.open()

@@ -39,10 +39,9 @@ func connect(t testing.TB, serve func(net.Conn)) (d *Dialer, made *atomic.Int64)
 		}
 	})
 	made = new(atomic.Int64)
-	return &Dialer{Connect: func(ctx context.Context) (net.Conn, bool, error) {
+	return &Dialer{Connect: func(ctx context.Context) (net.Conn, error) {
 		made.Add(1)
-		nc, err := new(net.Dialer).DialContext(ctx, "tcp", ln.Addr().String())
-		return nc, true, err
+		return new(net.Dialer).DialContext(ctx, "tcp", ln.Addr().String())
 	}}, made
 }
 
@@ -167,7 +166,7 @@ func TestDataWrittenBeforeCloseArrives(t *testing.T) {
 func TestBrokenTrunk(t *testing.T) {
 	t.Parallel()
 	near, far := net.Pipe()
-	d := Dialer{Connect: func(context.Context) (net.Conn, bool, error) { return near, true, nil }}
+	d := Dialer{Connect: func(context.Context) (net.Conn, error) { return near, nil }}
 	c := dial(t, &d)
 	go func() {
 		_, _ = io.ReadFull(far, make([]byte, headerSize)) // a failed frameOpen would end the stream before its data
@@ -192,13 +191,13 @@ func TestStaleTrunk(t *testing.T) {
 	t.Parallel()
 	testkit.Bubble(t, func(t *testing.T) {
 		made := 0
-		d := Dialer{Connect: func(context.Context) (net.Conn, bool, error) {
+		d := Dialer{Connect: func(context.Context) (net.Conn, error) {
 			made++
 			near, far := net.Pipe()
 			if made > 1 { // the first peer does not read either
 				go func() { _, _ = io.Copy(io.Discard, far) }()
 			}
-			return near, true, nil
+			return near, nil
 		}}
 		idle, asks := dial(t, &d), dial(t, &d)
 		time.Sleep(time.Minute)
@@ -220,38 +219,19 @@ func TestStaleTrunk(t *testing.T) {
 	})
 }
 
-// With an older peer that lacks trunks, each Dial gets its own connection.
-func TestOlderPeer(t *testing.T) {
-	t.Parallel()
-	d := Dialer{Connect: func(context.Context) (net.Conn, bool, error) {
-		near, _ := net.Pipe()
-		return near, false, nil
-	}}
-	var all sync.WaitGroup
-	var seen sync.Map
-	for range 10 {
-		all.Go(func() {
-			if _, again := seen.LoadOrStore(dial(t, &d), true); again {
-				t.Error("a connection was given twice")
-			}
-		})
-	}
-	all.Wait()
-}
-
 // Concurrent callers share one dial and its error, but canceling one caller does not fail the
 // others.
 func TestConcurrentDials(t *testing.T) {
 	t.Parallel()
 	testkit.Bubble(t, func(t *testing.T) {
 		refused, tries := errors.New("refused"), 0
-		d := Dialer{Connect: func(ctx context.Context) (net.Conn, bool, error) {
+		d := Dialer{Connect: func(ctx context.Context) (net.Conn, error) {
 			tries++
 			select {
 			case <-ctx.Done():
-				return nil, false, ctx.Err()
+				return nil, ctx.Err()
 			case <-time.After(time.Second):
-				return nil, false, refused
+				return nil, refused
 			}
 		}}
 		ctx, cancel := context.WithCancel(t.Context())

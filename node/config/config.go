@@ -41,7 +41,6 @@ type Config struct {
 	Advertise       string // IP address or DNS name at which other nodes reach this one; empty: detected
 	Network         string // "wired", "radio" or "bench"
 	GossipUDP       bool   // false: gossip by TCP alone
-	EncryptRequests bool   // between nodes
 	Announce        bool   // on the local network
 
 	ODB string // DSN as odb.ParseDSN reads it; with sqlite: the path is absolute. It may have a password
@@ -81,6 +80,9 @@ type Config struct {
 
 	UpgradeKeys string // see ParseUpgradeKeys; empty: the key of this release, if it has one
 
+	// Warning says that a setting is ignored, and where it is set; empty: none is.
+	Warning string
+
 	roots     string // FileRoots as loaded, separated by NUL, because Dir can contain commas
 	overrides string // see encodeOverrides
 }
@@ -115,6 +117,7 @@ func Load(dir string, env func(string) (string, bool), flags map[string]string) 
 		}
 		origins = append(origins, o)
 	}
+	l.ignoreRetired()
 	l.finish()
 	if err := errors.Join(l.faults...); err != nil {
 		return Config{}, nil, err

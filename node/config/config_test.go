@@ -119,7 +119,7 @@ func TestDefaults(t *testing.T) {
 		t.Fatal(err)
 	}
 	want := Config{
-		Dir: dir, Name: hostName(), Cluster: "signalbox", Roles: "server,scheduler", Traffic: ":11223", Control: ":8183", Gossip: ":7946", GossipFree: true, Network: "wired", GossipUDP: true, EncryptRequests: true, Announce: true,
+		Dir: dir, Name: hostName(), Cluster: "signalbox", Roles: "server,scheduler", Traffic: ":11223", Control: ":8183", Gossip: ":7946", GossipFree: true, Network: "wired", GossipUDP: true, Announce: true,
 		ODB: "sqlite:" + filepath.Join(dir, "odb.sqlite"), LogLevel: "info", LogFormat: "text",
 		SignInLifetime: 720 * time.Hour, DrainTimeout: 30 * time.Second, MaxHeader: 64 << 10, ReadHeaderTimeout: 10 * time.Second, IdleTimeout: 11 * time.Minute, BodyTimeout: 30 * time.Second, AnswerTimeout: time.Minute,
 		ServiceTimeout: 30 * time.Second, ServiceMemory: 32 << 20, SpoolSize: 10 << 30,

@@ -9,7 +9,7 @@ import (
 )
 
 func isSetting(key string) bool {
-	return slices.ContainsFunc(settings(), func(s setting) bool { return s.key == key })
+	return key == retiredKey || slices.ContainsFunc(settings(), func(s setting) bool { return s.key == key })
 }
 
 // didYouMean suggests the known key nearest to key, or lists all.

@@ -151,11 +151,6 @@ func network() []setting {
 			field: func(c *Config) value { return boolValue{&c.GossipUDP} },
 		},
 		{
-			key: "encrypt_requests", def: "true",
-			help:  "Encrypt requests that are forwarded between nodes. On a trusted network, set to false on every node to save CPU time. Requests between two nodes are encrypted if either node enables this.",
-			field: func(c *Config) value { return boolValue{&c.EncryptRequests} },
-		},
-		{
 			key: "announce", def: "true",
 			help:  "Announce the node on the local network (UDP port 7947) so that signalbox join --discover can find the cluster. A node whose control port is reachable only from its own host never announces itself.",
 			field: func(c *Config) value { return boolValue{&c.Announce} },

@@ -41,6 +41,9 @@ error with its line number and the expected value.`,
 			files := make([]checkedFile, len(nodes))
 			for i, n := range nodes {
 				files[i] = checkedFile{OK: true, File: filepath.Join(n.dir, config.FileName), Exists: config.Exists(n.dir)}
+				if n.warning != "" {
+					a.Err.Line("Warning: %s", screen.Clean(n.warning))
+				}
 			}
 			var result any = files
 			if len(files) == 1 {
@@ -114,8 +117,8 @@ func originTable(o *screen.Screen, origins []config.Origin) {
 
 // nodeSettings are the settings of one node of a folder.
 type nodeSettings struct {
-	name, dir string
-	origins   []config.Origin
+	name, dir, warning string
+	origins            []config.Origin
 }
 
 // settingsOfBox reads the settings of the node in the folder, or of each of several as
@@ -124,7 +127,7 @@ func (a *app) settingsOfBox() ([]nodeSettings, error) {
 	box := command.OpenBox(a.NodeDir())
 	if !box.Several() {
 		cfg, origins, err := a.LoadConfig(nil)
-		return []nodeSettings{{cfg.Name, cfg.Dir, origins}}, err
+		return []nodeSettings{{cfg.Name, cfg.Dir, cfg.Warning, origins}}, err
 	}
 	var out []nodeSettings
 	for i, dir := range box.Folders {
@@ -132,7 +135,7 @@ func (a *app) settingsOfBox() ([]nodeSettings, error) {
 		if err != nil {
 			return nil, command.Failf(command.ExitFailed, "invalid settings in %s:\n%w", dir, err)
 		}
-		out = append(out, nodeSettings{cfg.Name, cfg.Dir, origins})
+		out = append(out, nodeSettings{cfg.Name, cfg.Dir, cfg.Warning, origins})
 	}
 	return out, nil
 }

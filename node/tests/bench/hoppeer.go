@@ -118,18 +118,18 @@ func nearNode(ctx context.Context, keysFile, hop, hopTLS string) error {
 	}
 	resources.NewMemory().Tune(true, true)
 	p := ports{map[string]string{}, make(chan error, 2)}
-	plain := trunk.Dialer{Connect: func(ctx context.Context) (net.Conn, bool, error) {
+	plain := trunk.Dialer{Connect: func(ctx context.Context) (net.Conn, error) {
 		nc, err := new(net.Dialer).DialContext(ctx, "tcp", hop)
-		return socket.Quick(nc), true, err
+		return socket.Quick(nc), err
 	}}
 	near := keys.Clone()
 	near.ServerName = "127.0.0.1"
-	secure := trunk.Dialer{Connect: func(ctx context.Context) (net.Conn, bool, error) {
+	secure := trunk.Dialer{Connect: func(ctx context.Context) (net.Conn, error) {
 		nc, err := new(net.Dialer).DialContext(ctx, "tcp", hopTLS)
 		if err != nil {
-			return nil, true, err
+			return nil, err
 		}
-		return tls.Client(socket.Quick(nc), near), true, nil
+		return tls.Client(socket.Quick(nc), near), nil
 	}}
 	err = errors.Join(handOn(ctx, &p, "plain", nil, plain.Dial), handOn(ctx, &p, "tls", keys, secure.Dial))
 	if err != nil {

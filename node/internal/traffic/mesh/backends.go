@@ -40,7 +40,7 @@ func (m *Mesh) updateRemotes(views []member.View) {
 		to := peerAddr{b.id, b.control}
 		d := m.dialers[to]
 		if d == nil {
-			d = &trunk.Dialer{Connect: func(ctx context.Context) (net.Conn, bool, error) { return m.dial(ctx, to) }}
+			d = &trunk.Dialer{Connect: func(ctx context.Context) (net.Conn, error) { return m.dial(ctx, to) }}
 		}
 		dialers[to] = d
 		remotes[i] = lb.Remote{ID: b.id, Name: b.name, Weight: b.weight, State: b.state, Why: b.reason, Dial: d.Dial}
@@ -60,8 +60,6 @@ func (m *Mesh) stateOf(v member.View) (lb.State, string) {
 		return lb.Down, v.Why
 	case v.Control == "":
 		return lb.Down, "its address is not known yet"
-	case v.Gossips && !v.Meta.Hops:
-		return lb.Down, "it runs an older release that does not accept forwarded requests; upgrade it"
 	case m.isStopping(v.ID):
 		return lb.Draining, "it is stopping"
 	case !v.HasRole("server"):

@@ -19,7 +19,7 @@ import (
 func TestIneligibleBackends(t *testing.T) {
 	t.Parallel()
 	nodes := peertest.New(t, "one", "two")
-	one, two := open(t, nodes[0], false), open(t, nodes[1], false)
+	one, two := open(t, nodes[0]), open(t, nodes[1])
 	two.see(one, two)
 	two.mesh.EnterRotation(t.Context())
 	for name, tc := range map[string]struct {
@@ -27,7 +27,6 @@ func TestIneligibleBackends(t *testing.T) {
 		state  lb.State
 		why    string
 	}{
-		"older":     {func() { one.views[1].Meta = cluster.Meta{} }, lb.Down, "it runs an older release"},
 		"stopped":   {func() { one.views[1].State, one.views[1].Why = cluster.Down, "it said that it stops" }, lb.Down, "it said that it stops"},
 		"drained":   {func() { one.views[1].Rotation = odb.Draining }, lb.Draining, "drained it"},
 		"away":      {func() { one.views[1].Rotation = odb.Maintenance }, lb.Maintenance, "into maintenance"},
@@ -57,11 +56,11 @@ func TestIneligibleBackends(t *testing.T) {
 func TestEnterRotation(t *testing.T) {
 	t.Parallel()
 	nodes := peertest.New(t, "one", "two")
-	one, two := open(t, nodes[0], false), open(t, nodes[1], false)
+	one, two := open(t, nodes[0]), open(t, nodes[1])
 	revisionOfTwo := func(revision int64) {
 		one.see(one, two)
 		one.mu.Lock()
-		one.views[1].Meta = cluster.Meta{Hops: true, Ready: true, Revision: revision}
+		one.views[1].Meta = cluster.Meta{Ready: true, Revision: revision}
 		one.mu.Unlock()
 		one.mesh.UpdateBackends()
 	}
@@ -86,7 +85,7 @@ func TestEnterRotation(t *testing.T) {
 func TestLeave(t *testing.T) {
 	t.Parallel()
 	nodes := peertest.New(t, "one", "two")
-	one, two := open(t, nodes[0], false), open(t, nodes[1], false)
+	one, two := open(t, nodes[0]), open(t, nodes[1])
 	one.mesh.EnterRotation(t.Context())
 	connect(t, one, two)
 	// The notice has a deadline, and a health check would report the state as well, so the

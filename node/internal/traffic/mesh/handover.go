@@ -22,12 +22,12 @@ func (m *Mesh) Quiesce(ctx context.Context, limit time.Duration) {
 // that now runs this node and has inherited its control port. The caller calls release after the last request.
 func (m *Mesh) ForwardToSuccessor(control net.Addr) (release func()) {
 	inUse, disconnect := context.WithCancel(context.Background())
-	d := &trunk.Dialer{Connect: func(ctx context.Context) (net.Conn, bool, error) {
-		nc, multiplexed, err := m.dial(ctx, peerAddr{m.cfg.ID, control.String()})
+	d := &trunk.Dialer{Connect: func(ctx context.Context) (net.Conn, error) {
+		nc, err := m.dial(ctx, peerAddr{m.cfg.ID, control.String()})
 		if err == nil {
 			context.AfterFunc(inUse, func() { _ = nc.Close() })
 		}
-		return nc, multiplexed, err
+		return nc, err
 	}}
 	closePool := m.cfg.Balancer.ForwardTo(d.Dial)
 	return func() { closePool(); disconnect() }

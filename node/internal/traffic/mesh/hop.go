@@ -5,7 +5,6 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"sync"
 	"time"
@@ -20,9 +19,6 @@ import (
 
 const (
 	connectTimeout = 5 * time.Second
-	// plaintextGreeting is what the accepting node sends on an unencrypted connection before any other data. It
-	// confirms that the connecting node was authenticated.
-	plaintextGreeting = "welcome\n"
 	// extraHeaderBytes is the allowance for the client's certificate and the other details that
 	// the forwarding node adds to the header.
 	extraHeaderBytes = 64 << 10
@@ -39,27 +35,7 @@ func peerConnLimits(maxHeader int) front.Limits {
 
 // Service returns the control port service that accepts forwarded requests.
 func (m *Mesh) Service() peer.Service {
-	return peer.Service{Protocols: m.protocols(), Serve: m.serveForwarded}
-}
-
-// protocols returns the ALPN protocols for forwarding, in order of preference. An unencrypted
-// protocol is negotiated only if both nodes enable it.
-func (m *Mesh) protocols() []string {
-	all := []string{cluster.TrunkProtocol, cluster.HopProtocol} // the second is for older nodes
-	if m.cfg.Plaintext {
-		all = append([]string{cluster.PlainTrunkProtocol, cluster.PlainHopProtocol}, all...)
-	}
-	return all
-}
-
-// isUnencrypted reports whether a protocol continues without encryption after the handshake.
-func isUnencrypted(protocol string) bool {
-	return protocol == cluster.PlainTrunkProtocol || protocol == cluster.PlainHopProtocol
-}
-
-// isMultiplexed reports whether a protocol multiplexes requests.
-func isMultiplexed(protocol string) bool {
-	return protocol == cluster.PlainTrunkProtocol || protocol == cluster.TrunkProtocol
+	return peer.Service{Protocols: []string{cluster.TrunkProtocol}, Serve: m.serveForwarded}
 }
 
 // serveForwarded handles the requests that another node forwards, until the connection closes.
@@ -69,65 +45,25 @@ func (m *Mesh) serveForwarded(conn *tls.Conn) {
 		_ = conn.Close()
 		return
 	}
-	var nc net.Conn = conn
-	protocol := conn.ConnectionState().NegotiatedProtocol
-	if isUnencrypted(protocol) {
-		nc = conn.NetConn()
-		if _, err := io.WriteString(nc, plaintextGreeting); err != nil {
-			_ = nc.Close()
-			return
-		}
-	}
-	m.conns.add(nc, id)
-	defer m.conns.remove(nc)
-	serveConn := func(one net.Conn) { m.server.ServeConn(context.Background(), one) }
-	if !isMultiplexed(protocol) {
-		serveConn(nc)
-		return
-	}
-	err = trunk.Serve(nc, serveConn)
+	m.conns.add(conn, id)
+	defer m.conns.remove(conn)
+	err = trunk.Serve(conn, func(stream net.Conn) { m.server.ServeConn(context.Background(), stream) })
 	m.log.Debug("peer connection closed", "node", id, "error", err)
 }
 
-// dial connects to the balancer of another node, and reports whether the connection multiplexes
-// requests (see package trunk).
-func (m *Mesh) dial(ctx context.Context, to peerAddr) (net.Conn, bool, error) {
+// dial connects to the balancer of another node. The connection is for a [trunk.Dialer].
+func (m *Mesh) dial(ctx context.Context, to peerAddr) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
 	nc, err := new(net.Dialer).DialContext(ctx, "tcp", to.control)
 	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
-	conn := tls.Client(socket.Quick(nc), m.cfg.Trust.ClientTLS(to.id, m.protocols()...))
+	conn := tls.Client(socket.Quick(nc), m.cfg.Trust.ClientTLS(to.id, cluster.TrunkProtocol))
 	if err := conn.HandshakeContext(ctx); err != nil {
-		return nil, false, errors.Join(fmt.Errorf("connect to %s: %w", to.control, err), nc.Close())
+		return nil, errors.Join(fmt.Errorf("connect to %s: %w", to.control, err), nc.Close())
 	}
-	protocol := conn.ConnectionState().NegotiatedProtocol
-	if !isUnencrypted(protocol) {
-		return conn, isMultiplexed(protocol), nil
-	}
-	if err := awaitGreeting(ctx, conn.NetConn()); err != nil {
-		return nil, false, errors.Join(fmt.Errorf("connect to %s without encryption: %w", to.control, err), conn.NetConn().Close())
-	}
-	return conn.NetConn(), isMultiplexed(protocol), nil
-}
-
-// awaitGreeting waits for plaintextGreeting. Unencrypted data must not be sent before the remote node
-// has verified this node's certificate.
-func awaitGreeting(ctx context.Context, nc net.Conn) error {
-	deadline, ok := ctx.Deadline()
-	if !ok {
-		deadline = time.Now().Add(connectTimeout)
-	}
-	greeting := make([]byte, len(plaintextGreeting))
-	err := nc.SetReadDeadline(deadline)
-	if err == nil {
-		_, err = io.ReadFull(nc, greeting)
-	}
-	if err == nil && string(greeting) != plaintextGreeting {
-		err = errors.New("the remote node rejected this node")
-	}
-	return errors.Join(err, nc.SetReadDeadline(time.Time{}))
+	return conn, nil
 }
 
 // Shutdown closes the connections from other nodes. A connection with a request in flight is closed

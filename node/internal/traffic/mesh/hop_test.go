@@ -78,9 +78,8 @@ func (c *tappedConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// open starts a testNode whose channels respond with its name and the client's address. An older
-// one supports only some protocols.
-func open(t *testing.T, n *peertest.Node, plain bool, speaks ...string) *testNode {
+// open starts a testNode whose channels respond with its name and the client's address.
+func open(t *testing.T, n *peertest.Node) *testNode {
 	t.Helper()
 	b := &testNode{Node: n, trust: n.Trust}
 	b.trust.Member = func(id string) bool {
@@ -104,18 +103,14 @@ func open(t *testing.T, n *peertest.Node, plain bool, speaks ...string) *testNod
 	}
 	b.balancer.Listen(func(*lb.Record) {})
 	b.mesh = mesh.New(mesh.Config{
-		ID: n.ID, Trust: b.trust, Nodes: peer.NewNodes(peer.NewClient(b.trust), b.sees), Balancer: b.balancer, Plaintext: plain, MaxHeader: 8 << 10,
+		ID: n.ID, Trust: b.trust, Nodes: peer.NewNodes(peer.NewClient(b.trust), b.sees), Balancer: b.balancer, MaxHeader: 8 << 10,
 		Revision: func() (int64, bool) { return 7, true }, Log: slog.New(slog.DiscardHandler),
 	})
 	control := &http.Server{Handler: http.NotFoundHandler(), TLSConfig: &tls.Config{MinVersion: tls.VersionTLS13, Certificates: []tls.Certificate{*n.Trust.Certificate()}}}
 	mux := http.NewServeMux()
 	b.mesh.Handle(mux)
 	peers := peer.NewServer(b.trust, mux, slog.New(slog.DiscardHandler))
-	service := b.mesh.Service()
-	if len(speaks) > 0 {
-		service.Protocols = speaks
-	}
-	peers.Attach(control, service)
+	peers.Attach(control, b.mesh.Service())
 	ln, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -148,7 +143,7 @@ func (b *testNode) see(all ...*testNode) {
 	for _, o := range all {
 		views = append(views, member.View{
 			Member: odb.Member{ID: o.ID, Name: o.Name, Rotation: odb.Online, Weight: odb.UsualWeight, MemberReport: odb.MemberReport{Control: o.control}},
-			State:  cluster.Up, Gossips: true, Meta: cluster.Meta{Hops: true}, Local: o == b,
+			State:  cluster.Up, Gossips: true, Local: o == b,
 		})
 	}
 	b.mu.Lock()
@@ -176,74 +171,56 @@ func (b *testNode) ask(t *testing.T) (int, string) {
 	return w.Code, strings.TrimSpace(w.Body.String())
 }
 
-// A node that is out of rotation forwards requests with the client's address. The connection is
-// unencrypted only if both nodes trust the network.
+// A node that is out of rotation forwards requests with the client's address, and encrypts them.
 func TestHop(t *testing.T) {
 	t.Parallel()
-	for name, tc := range map[string]struct{ first, second, readable bool }{
-		"encrypted":          {false, false, false},
-		"plain":              {true, true, true},
-		"plain on one side":  {true, false, false},
-		"plain on the other": {false, true, false},
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			nodes := peertest.New(t, "one", "two")
-			one, two := open(t, nodes[0], tc.first), open(t, nodes[1], tc.second)
-			connect(t, one, two)
-			if code, text := one.ask(t); code != http.StatusOK || text != "two for 192.0.2.7:999" {
-				t.Errorf("answered %d %s", code, text)
-			}
-			if got := two.heard.has("geheim"); got != tc.readable {
-				t.Errorf("the request could be read on the way: %v, want %v", got, tc.readable)
-			}
-			one.mesh.EnterRotation(t.Context())
-			if code, text := one.ask(t); code != http.StatusOK || text != "one for 192.0.2.7:999" {
-				t.Errorf("in rotation it answered %d %s", code, text)
-			}
-		})
+	nodes := peertest.New(t, "one", "two")
+	one, two := open(t, nodes[0]), open(t, nodes[1])
+	connect(t, one, two)
+	if code, text := one.ask(t); code != http.StatusOK || text != "two for 192.0.2.7:999" {
+		t.Errorf("answered %d %s", code, text)
+	}
+	if !two.heard.has(cluster.TrunkProtocol) || two.heard.has("geheim") {
+		t.Error("the control port must receive a readable handshake, and no readable request")
+	}
+	one.mesh.EnterRotation(t.Context())
+	if code, text := one.ask(t); code != http.StatusOK || text != "one for 192.0.2.7:999" {
+		t.Errorf("in rotation it answered %d %s", code, text)
 	}
 }
 
-// An older node that needs one connection per request still receives requests.
-func TestHopToOlderNode(t *testing.T) {
+// The previous release prefers unencrypted protocols if it has encrypt_requests = false.
+func TestHopDeclinesUnencryptedProtocols(t *testing.T) {
 	t.Parallel()
-	for name, plain := range map[string]bool{"encrypted": false, "plain": true} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			nodes := peertest.New(t, "one", "two")
-			one, two := open(t, nodes[0], plain), open(t, nodes[1], plain, cluster.PlainHopProtocol, cluster.HopProtocol)
-			connect(t, one, two)
-			if code, text := one.ask(t); code != http.StatusOK || text != "two for 192.0.2.7:999" {
-				t.Errorf("answered %d %s", code, text)
-			}
-			if got := two.heard.has("GET /a?secret=geheim HTTP/1.1"); got != plain {
-				t.Errorf("the request could be read on the way: %v, want %v", got, plain)
-			}
-		})
+	nodes := peertest.New(t, "one", "two")
+	one, two := open(t, nodes[0]), open(t, nodes[1])
+	connect(t, one, two)
+	offer := one.trust.ClientTLS(two.ID, "signalbox-plain-trunk/1", "signalbox-plain-hop/1", "signalbox-trunk/1", "signalbox-hop/1")
+	conn, err := (&tls.Dialer{Config: offer}).DialContext(t.Context(), "tcp", two.control)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	if got := conn.(*tls.Conn).ConnectionState().NegotiatedProtocol; got != "signalbox-trunk/1" {
+		t.Errorf("the nodes agreed on %q, want signalbox-trunk/1", got)
 	}
 }
 
 // Non-members are rejected, and removed members are disconnected.
 func TestHopIsForMembers(t *testing.T) {
 	t.Parallel()
-	for name, plain := range map[string]bool{"encrypted": false, "plain": true} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			nodes, strangers := peertest.New(t, "one", "two"), peertest.New(t, "stranger")
-			one, two, stranger := open(t, nodes[0], plain), open(t, nodes[1], plain), open(t, strangers[0], plain)
-			connect(t, one, two)
-			stranger.see(stranger, two)
-			if code, text := stranger.ask(t); code != http.StatusServiceUnavailable {
-				t.Errorf("a stranger got %d %s", code, text)
-			}
-			if code, text := one.ask(t); code != http.StatusOK {
-				t.Errorf("a member got %d %s", code, text)
-			}
-			two.see(two)
-			if code, text := one.ask(t); code == http.StatusOK {
-				t.Errorf("after its removal it got %d %s", code, text)
-			}
-		})
+	nodes, strangers := peertest.New(t, "one", "two"), peertest.New(t, "stranger")
+	one, two, stranger := open(t, nodes[0]), open(t, nodes[1]), open(t, strangers[0])
+	connect(t, one, two)
+	stranger.see(stranger, two)
+	if code, text := stranger.ask(t); code != http.StatusServiceUnavailable {
+		t.Errorf("a stranger got %d %s", code, text)
+	}
+	if code, text := one.ask(t); code != http.StatusOK {
+		t.Errorf("a member got %d %s", code, text)
+	}
+	two.see(two)
+	if code, text := one.ask(t); code == http.StatusOK {
+		t.Errorf("after its removal it got %d %s", code, text)
 	}
 }

@@ -36,11 +36,8 @@ type Config struct {
 	Revision func() (revision int64, fromODB bool)
 	// MissingServices reports that this node cannot run some deployed services. It may be nil.
 	MissingServices func() bool
-	// Plaintext means that the network is trusted: requests are forwarded unencrypted to nodes that
-	// also set it.
-	Plaintext bool
-	MaxHeader int          // of a client's request, in bytes
-	Log       *slog.Logger // nil means slog.Default()
+	MaxHeader       int          // of a client's request, in bytes
+	Log             *slog.Logger // nil means slog.Default()
 }
 
 // Mesh connects a node's balancer to the cluster. It is safe for concurrent use.

@@ -99,7 +99,7 @@ func (m *Mesh) AnnounceLeave(ctx context.Context) {
 	defer cancel()
 	own := func(context.Context) (struct{}, error) { return struct{}{}, nil }
 	peer.Each(ctx, m.cfg.Nodes, own, func(ctx context.Context, v member.View) (struct{}, error) {
-		if v.State != cluster.Up || v.Gossips && !v.Meta.Hops {
+		if v.State != cluster.Up {
 			return struct{}{}, nil
 		}
 		err := m.cfg.Nodes.Ask(ctx, v, "/leaves", leaveNotice{m.cfg.ID}, nil)

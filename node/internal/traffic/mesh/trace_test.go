@@ -28,7 +28,7 @@ func (t *trips) Take(e *trace.Exchange) {
 func TestTraceHook(t *testing.T) {
 	t.Parallel()
 	nodes := peertest.New(t, "one", "two")
-	one, two := open(t, nodes[0], false), open(t, nodes[1], false)
+	one, two := open(t, nodes[0]), open(t, nodes[1])
 	connect(t, one, two)
 	if code, text := one.ask(t); code != http.StatusOK {
 		t.Fatalf("answered %d %s", code, text)

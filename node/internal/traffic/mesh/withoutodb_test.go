@@ -29,7 +29,7 @@ func testNodeWithoutODB(t *testing.T, profile cluster.Profile, grace time.Durati
 		for i, id := range []string{"self", "other"} {
 			v := &views[i]
 			v.ID, v.Name, v.Control, v.Roles, v.Weight, v.Rotation = id, id, "never dialled", []string{"server"}, odb.UsualWeight, odb.Online
-			v.Local, v.State, v.Meta = i == 0, cluster.Up, cluster.Meta{Hops: true, ODB: true}
+			v.Local, v.State, v.Meta = i == 0, cluster.Up, cluster.Meta{ODB: true}
 		}
 		other, hasODB := &views[1], true
 		b := newBalancer(t, func(http.ResponseWriter, *http.Request) {})
