@@ -6,8 +6,8 @@ import (
 	"signalbox.internal/node/api/base"
 )
 
-// Texts that clients recognize. Stored records and older nodes have no code that could replace
-// them, so they must not change.
+// Texts that clients recognize. Stored records have no code that could replace them,
+// so they must not change.
 const (
 	TextServiceFailed = base.TextServiceFailed           // the message of an uncaught error; operators also see its cause
 	TextJobsFailed    = "jobs: the last run failed for " // starts a warning of the status

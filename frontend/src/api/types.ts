@@ -870,9 +870,9 @@ export interface ChannelStatus {
   waiting: number;
   /** absent if the source does not report it */
   backlog?: ChannelBacklog;
-  /** the backlog is in a buffer on each node, which is not replicated; absent from older nodes */
+  /** the backlog is in a buffer on each node, which is not replicated */
   buffered?: boolean;
-  /** why it is paused or waits, or a rejected login if it is down; absent from older nodes */
+  /** why it is paused or waits, or a rejected login if it is down */
   cause?: Cause;
 }
 
@@ -2870,9 +2870,9 @@ export interface Node {
   joining?: boolean;
   /** the rotation is draining and the node has reported that no work is running */
   drained?: boolean;
-  /** absent if the node is not responding or runs an earlier release */
+  /** absent if the node is not responding */
   resources?: NodeResources;
-  /** running work of every kind; absent if it is unknown, because the node is not responding or runs an earlier release */
+  /** running work of every kind; absent if the node is not responding */
   work?: RunningWork;
 }
 
@@ -2961,7 +2961,7 @@ export interface OnceRecord {
   /** only for a result */
   expires?: string;
   node: string;
-  /** absent in a record of an earlier release */
+  /** absent if it was not recorded */
   service?: string;
   cid?: string;
   /** the last connection on which the operation may have had an effect, if known */
@@ -3236,7 +3236,7 @@ export interface RescueRisk {
   detail: string;
 }
 
-/** RetentionChange is a retention as a request sets it: older programs do not know of runs. */
+/** RetentionChange is a retention as a request sets it, in which runs are optional. */
 export interface RetentionChange {
   /** days to retain change log revisions */
   history_days: number;
@@ -3322,7 +3322,7 @@ export interface PlannedPackage {
   /** files that differ from the active version, sorted by path */
   files: FileChange[];
   warnings?: BuildMessage[];
-  /** in a merge or revert of an integration; absent from older nodes */
+  /** in a merge or revert of an integration */
   integration?: IntegrationDiff;
 }
 
@@ -3343,7 +3343,6 @@ export interface Project {
   packages: ProjectPackage[];
   /** why a plan of this project would not be empty */
   warnings?: string[];
-  /** absent in older releases */
   source?: ProjectSource;
 }
 
@@ -3420,7 +3419,7 @@ export interface CallVerification {
   /** opaque; valid on every node */
   checkpoint?: string;
   items: VerifiedCalls[];
-  /** workflow runs and integration records are counted too; absent in earlier releases */
+  /** always true: workflow runs and integration records are counted too */
   counts_work?: boolean;
 }
 
@@ -3676,8 +3675,6 @@ export interface RestartStep {
   error?: string;
   /** running work, as last seen before the node restarted */
   work?: RunningWork;
-  /** it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout */
-  work_unknown?: boolean;
 }
 
 /** BeginRestart asks for a rolling restart. */
@@ -3701,7 +3698,7 @@ export interface RestartPlan {
 
 /** RestartCheck is one thing that is looked at before. */
 export interface RestartCheck {
-  /** idle, answers, supervised, up, level, whole, spare, rotation or work */
+  /** idle, answers, supervised, up, level, whole, spare or rotation */
   id: string;
   ok: boolean;
   /** the restart is rejected if this check fails */
@@ -4303,7 +4300,7 @@ export interface Status {
   version: string;
   /** absent unless the cluster is paused */
   pause?: ClusterPause;
-  /** everything that needs attention; absent in earlier releases */
+  /** everything that needs attention */
   health?: ClusterHealth;
   /** channel traffic on all nodes in the last minute */
   requests?: Requests;
@@ -4932,8 +4929,6 @@ export interface UpgradeStep {
   error?: string;
   /** running work that the member is waiting for, or that made it time out */
   work?: RunningWork;
-  /** it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout */
-  work_unknown?: boolean;
 }
 
 /** UpgradeMember is a node or witness, as it last described itself. */
@@ -4947,8 +4942,6 @@ export interface UpgradeMember {
   platform: string;
   /** why the member cannot be upgraded remotely */
   obstacle?: string;
-  /** it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout */
-  work_unknown?: boolean;
 }
 
 /** BeginClusterUpgrade is the request to start a cluster upgrade. */
@@ -6466,7 +6459,7 @@ export interface IntegrationOpened {
   base: string;
   /** generated files that were edited manually */
   edited: string[];
-  /** the mapper of an earlier release generated the package */
+  /** the package has signalbox.mapping.json instead of integration.yaml */
   legacy?: boolean;
   warnings?: string[];
 }
@@ -6507,7 +6500,7 @@ export interface IntegrationSaved {
   inactive: string[];
   /** present if the change affects remembered keys */
   memory?: IntegrationMemoryNotice;
-  /** the changed source, steps and targets; absent if the mapper of an earlier release generated the package */
+  /** the changed source, steps and targets; absent if the package has signalbox.mapping.json instead of integration.yaml */
   integration?: IntegrationDiff;
 }
 

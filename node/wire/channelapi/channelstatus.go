@@ -29,9 +29,9 @@ type ChannelStatus struct {
 
 	Backlog *ChannelBacklog `json:"backlog,omitempty" jsonschema:"absent if the source does not report it"`
 
-	Buffered bool `json:"buffered,omitempty" jsonschema:"the backlog is in a buffer on each node, which is not replicated; absent from older nodes"`
+	Buffered bool `json:"buffered,omitempty" jsonschema:"the backlog is in a buffer on each node, which is not replicated"`
 
-	Cause *base.Cause `json:"cause,omitempty" jsonschema:"why it is paused or waits, or a rejected login if it is down; absent from older nodes"`
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"why it is paused or waits, or a rejected login if it is down"`
 }
 
 // ChannelBacklog describes the messages that wait at a channel's source, for all nodes.

@@ -153,7 +153,7 @@ type Opened struct {
 	Model    model.Model `json:"model" jsonschema:"with the current settings of the channel or job"`
 	Base     string      `json:"base" jsonschema:"identifies this version of the code and of the channel or job"`
 	Edited   []string    `json:"edited" jsonschema:"generated files that were edited manually"`
-	Legacy   bool        `json:"legacy,omitempty" jsonschema:"the mapper of an earlier release generated the package"`
+	Legacy   bool        `json:"legacy,omitempty" jsonschema:"the package has signalbox.mapping.json instead of integration.yaml"`
 	Warnings []string    `json:"warnings,omitempty"`
 }
 
@@ -183,5 +183,5 @@ type Saved struct {
 
 	Memory *MemoryNotice `json:"memory,omitempty" jsonschema:"present if the change affects remembered keys"`
 
-	Integration *base.IntegrationDiff `json:"integration,omitempty" jsonschema:"the changed source, steps and targets; absent if the mapper of an earlier release generated the package"`
+	Integration *base.IntegrationDiff `json:"integration,omitempty" jsonschema:"the changed source, steps and targets; absent if the package has signalbox.mapping.json instead of integration.yaml"`
 }

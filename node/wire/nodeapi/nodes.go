@@ -92,9 +92,9 @@ type Node struct {
 
 	Joining   bool           `json:"joining,omitempty" jsonschema:"the node has joined the cluster but has never started; its state is unknown"`
 	Drained   bool           `json:"drained,omitempty" jsonschema:"the rotation is draining and the node has reported that no work is running"`
-	Resources *NodeResources `json:"resources,omitempty" jsonschema:"absent if the node is not responding or runs an earlier release"`
+	Resources *NodeResources `json:"resources,omitempty" jsonschema:"absent if the node is not responding"`
 
-	Work *base.RunningWork `json:"work,omitempty" jsonschema:"running work of every kind; absent if it is unknown, because the node is not responding or runs an earlier release"`
+	Work *base.RunningWork `json:"work,omitempty" jsonschema:"running work of every kind; absent if the node is not responding"`
 }
 
 // NodeResources is the current resource usage of a node's process.

@@ -35,7 +35,7 @@ type NodeCertificate struct {
 	Control *Certificate `json:"control,omitempty" jsonschema:"control port certificate, issued by the cluster's CA"`
 	Renews  *time.Time   `json:"renews,omitempty" jsonschema:"when the node renews it automatically"`
 	Traffic *Certificate `json:"traffic,omitempty" jsonschema:"default traffic port certificate, which an administrator must renew; absent for plain HTTP"`
-	// Serves has all of the traffic port; an older node tells only Traffic.
+	// Serves has all certificates of the traffic port.
 	Serves []Certificate `json:"serves,omitempty" jsonschema:"all traffic port certificates, the default first"`
 	Error  string        `json:"error,omitempty" jsonschema:"why the certificates are unavailable"`
 }

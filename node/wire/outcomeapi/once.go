@@ -18,7 +18,7 @@ type OnceRecord struct {
 	At         time.Time         `json:"at" jsonschema:"when the operation started"`
 	Expires    time.Time         `json:"expires,omitzero" jsonschema:"only for a result"`
 	Node       string            `json:"node"`
-	Service    string            `json:"service,omitempty" jsonschema:"absent in a record of an earlier release"`
+	Service    string            `json:"service,omitempty" jsonschema:"absent if it was not recorded"`
 	CID        string            `json:"cid,omitempty"`
 	Connection string            `json:"connection,omitempty" jsonschema:"the last connection on which the operation may have had an effect, if known"`
 	Target     string            `json:"target,omitempty" jsonschema:"the address of a device write, or the tables of a commit"`

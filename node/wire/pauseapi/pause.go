@@ -7,8 +7,8 @@ import (
 	"signalbox.internal/node/wire/topicapi"
 )
 
-// HeaderSupportsPause marks the join request of a release that obeys a cluster's pause. It is a
-// header because earlier releases reject unknown fields.
+// HeaderSupportsPause marks a join request. While it is paused, a cluster of the previous release
+// rejects those without it.
 const HeaderSupportsPause = "Signalbox-Supports-Pause"
 
 // ClusterPause says whether a restore or salvage keeps the cluster from contacting other systems.

@@ -1,6 +1,6 @@
 package placementapi
 
-// RetentionChange is a retention as a request sets it: older programs do not know of runs.
+// RetentionChange is a retention as a request sets it, in which runs are optional.
 type RetentionChange struct {
 	HistoryDays      int  `json:"history_days" jsonschema:"days to retain change log revisions"`
 	HistoryRevisions int  `json:"history_revisions" jsonschema:"maximum number of revisions to retain; the oldest are removed first"`

@@ -27,7 +27,7 @@ type PlannedPackage struct {
 	Files    []FileChange       `json:"files" jsonschema:"files that differ from the active version, sorted by path"`
 	Warnings []api.BuildMessage `json:"warnings,omitempty"`
 
-	Integration *base.IntegrationDiff `json:"integration,omitempty" jsonschema:"in a merge or revert of an integration; absent from older nodes"`
+	Integration *base.IntegrationDiff `json:"integration,omitempty" jsonschema:"in a merge or revert of an integration"`
 }
 
 // FileChange is one file that differs between two versions of a package.
@@ -44,7 +44,7 @@ type Project struct {
 	Definitions []ProjectDefinition `json:"definitions"`
 	Packages    []ProjectPackage    `json:"packages"`
 	Warnings    []string            `json:"warnings,omitempty" jsonschema:"why a plan of this project would not be empty"`
-	Source      *ProjectSource      `json:"source,omitempty" jsonschema:"absent in older releases"`
+	Source      *ProjectSource      `json:"source,omitempty"`
 }
 
 // ProjectDefinition is a definition with variable bindings instead of values, and with

@@ -38,7 +38,7 @@ type CallVerification struct {
 	Detail     string          `json:"detail,omitempty" jsonschema:"why it has not passed"`
 	Checkpoint string          `json:"checkpoint,omitempty" jsonschema:"opaque; valid on every node"`
 	Items      []VerifiedCalls `json:"items"`
-	CountsWork bool            `json:"counts_work,omitempty" jsonschema:"workflow runs and integration records are counted too; absent in earlier releases"`
+	CountsWork bool            `json:"counts_work,omitempty" jsonschema:"always true: workflow runs and integration records are counted too"`
 }
 
 // VerifiedCalls is the result for one service, channel, workflow or integration.

@@ -25,7 +25,7 @@ const (
 	ReasonSetting       = "setting"        // the change alters something that samples cannot show
 	ReasonTimeLimit     = "time_limit"     // the rehearsal ran out of time
 	ReasonCanceled      = "canceled"       // a user canceled the rehearsal
-	ReasonNode          = "node"           // a node did not respond, or has an older release
+	ReasonNode          = "node"           // a node did not respond
 	ReasonSampleLimit   = "sample_limit"   // a node has more samples than one rehearsal compares
 	ReasonOutdated      = "outdated"       // the configuration changed during the rehearsal
 	ReasonUnaffected    = "unaffected"     // the change affects no channel or job

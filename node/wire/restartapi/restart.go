@@ -64,8 +64,7 @@ type RestartStep struct {
 	InFlight int64      `json:"in_flight" jsonschema:"in-flight requests, as last seen"`
 	Error    string     `json:"error,omitempty" jsonschema:"why the node failed or was skipped"`
 
-	Work        *base.RunningWork `json:"work,omitempty" jsonschema:"running work, as last seen before the node restarted"`
-	WorkUnknown bool              `json:"work_unknown,omitempty" jsonschema:"it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout"`
+	Work *base.RunningWork `json:"work,omitempty" jsonschema:"running work, as last seen before the node restarted"`
 }
 
 // BeginRestart asks for a rolling restart.
@@ -84,7 +83,7 @@ type RestartPlan struct {
 
 // RestartCheck is one thing that is looked at before.
 type RestartCheck struct {
-	ID     string `json:"id" jsonschema:"idle, answers, supervised, up, level, whole, spare, rotation or work"`
+	ID     string `json:"id" jsonschema:"idle, answers, supervised, up, level, whole, spare or rotation"`
 	OK     bool   `json:"ok"`
 	Blocks bool   `json:"blocks" jsonschema:"the restart is rejected if this check fails"`
 	Text   string `json:"text,omitempty" jsonschema:"why the check failed"`

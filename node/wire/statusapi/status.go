@@ -40,7 +40,7 @@ type Status struct {
 
 	Pause *pauseapi.ClusterPause `json:"pause,omitempty" jsonschema:"absent unless the cluster is paused"`
 
-	Health *healthapi.ClusterHealth `json:"health,omitempty" jsonschema:"everything that needs attention; absent in earlier releases"`
+	Health *healthapi.ClusterHealth `json:"health,omitempty" jsonschema:"everything that needs attention"`
 
 	Requests   *Requests             `json:"requests,omitempty" jsonschema:"channel traffic on all nodes in the last minute"`
 	LastChange *LastChange           `json:"last_change,omitempty" jsonschema:"absent if nothing has ever changed or the ODB is unavailable"`

@@ -79,8 +79,7 @@ type UpgradeStep struct {
 	Waiting  string    `json:"waiting,omitempty" jsonschema:"why the member has not completed its step yet"`
 	Error    string    `json:"error,omitempty"`
 
-	Work        *base.RunningWork `json:"work,omitempty" jsonschema:"running work that the member is waiting for, or that made it time out"`
-	WorkUnknown bool              `json:"work_unknown,omitempty" jsonschema:"it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout"`
+	Work *base.RunningWork `json:"work,omitempty" jsonschema:"running work that the member is waiting for, or that made it time out"`
 }
 
 // UpgradeMember is a node or witness, as it last described itself.
@@ -91,8 +90,6 @@ type UpgradeMember struct {
 	Version  string `json:"version" jsonschema:"empty if it is unknown"`
 	Platform string `json:"platform" jsonschema:"such as linux/amd64; empty if it is unknown"`
 	Obstacle string `json:"obstacle,omitempty" jsonschema:"why the member cannot be upgraded remotely"`
-
-	WorkUnknown bool `json:"work_unknown,omitempty" jsonschema:"it runs an earlier release, which does not report its work and cancels what outlasts its drain_timeout"`
 }
 
 // BeginClusterUpgrade is the request to start a cluster upgrade.

@@ -179,7 +179,7 @@ function Steps({ cluster, steps }: { cluster: Cluster; steps: readonly RestartSt
               ? <ul className="chain">{chain.map((one, j) => <li key={one} data-done={j < at || step.state === 'done' || undefined} data-now={(j === at && going) || undefined}>{t(`step.${one}`)}</li>)}</ul>
               : <span className={step.state === 'waiting' ? 'quiet' : undefined}><span style={{ fontWeight: step.state === 'failed' ? 600 : 400 }}>{t(`step.${step.state}` as Key)}</span>{step.error && (step.begun || step.state !== 'left') && <Original text={step.error} />}</span>}
             <span className="small quiet">
-              {step.state === 'draining' && (step.work || step.work_unknown ? workStatus(step.work, step.in_flight) : t('drains.runs', { n: step.in_flight }))}
+              {step.state === 'draining' && workStatus(step.work, step.in_flight)}
               {(step.state === 'restarting' || step.state === 'returning') && <For at={step.since} />}
               {step.state === 'done' && step.begun && step.ended && t('restart.took', { span: span((Date.parse(step.ended) - Date.parse(step.begun)) / 1000) })}
               {step.state === 'waiting' && step.rotation && rotationText(step.rotation)}
