@@ -34,9 +34,9 @@ func lineOfMissing(o *screen.Screen, c api.Coverage) {
 
 func outcomeStyle(outcome string) screen.Style {
 	switch outcome {
-	case "done", messageapi.ResolvedByDiscard:
+	case messageapi.OutcomeDone, messageapi.ResolvedByDiscard:
 		return screen.Green
-	case "failed":
+	case messageapi.OutcomeFailed:
 		return screen.Red
 	}
 	return screen.Yellow

@@ -51,7 +51,7 @@ back, unless you pass --overwrite-newer.`,
 			if err != nil {
 				return fmt.Errorf("correct message: %w", err)
 			}
-			if len(out.Items) == 1 && out.Items[0].Resolved && out.Items[0].Outcome == "skipped" {
+			if len(out.Items) == 1 && out.Items[0].Resolved && out.Items[0].Outcome == messageapi.OutcomeSkipped {
 				return command.Failf(command.ExitConflict, "the correction was not sent: %s", screen.Clean(out.Items[0].Error))
 			}
 			return a.resent(out, false)

@@ -177,7 +177,7 @@ func (a *app) decided(verb string, out outcomeapi.OnceDecided) error {
 // countSent returns how many messages have reached their service.
 func countSent(all []messageapi.Resent) (n int) {
 	for _, r := range all {
-		if r.Outcome != "skipped" && r.Outcome != "waiting" {
+		if r.Outcome != messageapi.OutcomeSkipped && r.Outcome != messageapi.OutcomeWaiting {
 			n++
 		}
 	}

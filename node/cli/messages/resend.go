@@ -111,7 +111,7 @@ func (a *app) confirmResend(ctx context.Context, c *client.Client, in messageapi
 		if r.MayRepeat {
 			what = "message"
 		}
-		if (r.Resolved || r.MayRepeat) && r.Outcome == "waiting" {
+		if (r.Resolved || r.MayRepeat) && r.Outcome == messageapi.OutcomeWaiting {
 			a.Warn("%s: %s", screen.Clean(r.ID), screen.Clean(r.Warning))
 			risky++
 		}
@@ -145,10 +145,10 @@ func (a *app) resend(ctx context.Context, c *client.Client, in messageapi.Resend
 			return fmt.Errorf("resend messages (%d already resent): %w", len(all.Items), err)
 		}
 		for _, r := range part.Items {
-			if in.SkipResolved && r.Resolved && r.Outcome == "skipped" {
+			if in.SkipResolved && r.Resolved && r.Outcome == messageapi.OutcomeSkipped {
 				continue
 			}
-			if r.Outcome == "waiting" && !in.DryRun {
+			if r.Outcome == messageapi.OutcomeWaiting && !in.DryRun {
 				ids = append(ids, r.ID) // under the same key nothing is sent twice
 				continue
 			}
@@ -170,7 +170,7 @@ func (a *app) resend(ctx context.Context, c *client.Client, in messageapi.Resend
 	if all.Next != "" && !matchesMore(ctx, c, filter, all.Next) {
 		all.Next = ""
 	}
-	unresolved := slices.ContainsFunc(all.Items, func(r messageapi.Resent) bool { return !r.Resolved || r.Outcome != "skipped" })
+	unresolved := slices.ContainsFunc(all.Items, func(r messageapi.Resent) bool { return !r.Resolved || r.Outcome != messageapi.OutcomeSkipped })
 	if err := requireListed(listed, unresolved, all.Coverage); err != nil {
 		return err
 	}
@@ -193,7 +193,7 @@ func (a *app) resent(all messageapi.ResentMessages, dry bool) error {
 		var rows [][]screen.Cell
 		for _, r := range all.Items {
 			word := r.Outcome
-			if dry && word == "waiting" {
+			if dry && word == messageapi.OutcomeWaiting {
 				word = "would be resent"
 			}
 			if r.Held {
@@ -216,8 +216,8 @@ func (a *app) resent(all messageapi.ResentMessages, dry bool) error {
 		if r.Warning != "" {
 			a.Warn("%s: %s", screen.Clean(r.ID), screen.Clean(r.Warning))
 		}
-		needsNothing := r.Outcome == "skipped" && r.Resolved && r.Warning == "" // named by its correlation id
-		asRequested := r.Outcome == "done" || r.Outcome == "processing" || r.Held
+		needsNothing := r.Outcome == messageapi.OutcomeSkipped && r.Resolved && r.Warning == "" // named by its correlation id
+		asRequested := r.Outcome == messageapi.OutcomeDone || r.Outcome == messageapi.OutcomeProcessing || r.Held
 		if asRequested || dry || needsNothing {
 			well++
 		}

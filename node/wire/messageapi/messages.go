@@ -199,6 +199,16 @@ type Resend struct {
 // MaxCorrection is the size limit of [Resend.Input], and of the input that it replaces, in bytes.
 const MaxCorrection = 256 << 10
 
+// The values of [Resent.Outcome]. The first three are also those of [Message.Outcome].
+const (
+	OutcomeDone       = "done"
+	OutcomeFailed     = "failed"
+	OutcomeRefused    = "refused"
+	OutcomeSkipped    = "skipped"    // it cannot be sent; also a value of [Discarded.Outcome]
+	OutcomeWaiting    = "waiting"    // not attempted: a dry run, or the request ran out of time
+	OutcomeProcessing = "processing" // a file whose batches are still running
+)
+
 // Resent is what became of a message that was sent again.
 type Resent struct {
 	ID      string `json:"id" jsonschema:"ID of the original message"`

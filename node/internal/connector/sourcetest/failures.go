@@ -99,7 +99,7 @@ func (s *scenario) resend(id string, n int) {
 	s.await("a message is resent", func() error { // the channel may be restarting
 		tries++
 		result, err := s.api().Call(s.t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{id}, Key: fmt.Sprint(s.name, n, "-", tries)}))
-		if err == nil && (len(result.Items) != 1 || result.Items[0].Outcome != "done") {
+		if err == nil && (len(result.Items) != 1 || result.Items[0].Outcome != messageapi.OutcomeDone) {
 			err = fmt.Errorf("the result is %+v", result.Items)
 		}
 		return err

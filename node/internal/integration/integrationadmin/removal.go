@@ -50,16 +50,16 @@ func (h Handlers) confirmRemoval(c *endpoint.Call, in wire.NameAndBody[integrati
 	if err != nil {
 		return out, err
 	}
-	result := messageapi.Resent{Outcome: "skipped", Error: "it was discarded"}
+	result := messageapi.Resent{Outcome: messageapi.OutcomeSkipped, Error: "it was discarded"}
 	if len(resent.Items) > 0 {
 		result = resent.Items[0]
 	}
 	switch {
-	case result.Outcome == "done" && !result.Resolved:
+	case result.Outcome == messageapi.OutcomeDone && !result.Resolved:
 		out.Outcome = integrationapi.RunDone
-	case result.Outcome == "waiting", result.Outcome == "processing", ctx.Err() != nil:
+	case result.Outcome == messageapi.OutcomeWaiting, result.Outcome == messageapi.OutcomeProcessing, ctx.Err() != nil:
 		out.Outcome = integrationapi.RunRunning
-	case result.Outcome == "skipped", result.Resolved:
+	case result.Outcome == messageapi.OutcomeSkipped, result.Resolved:
 		return out, endpoint.Reject(http.StatusConflict, api.CodeConflict,
 			"the removal is confirmed, but its input cannot be resent: %s; confirm again once that is resolved, or decline it and deliver the input again", h.Env.Mask(result.Error))
 	default:

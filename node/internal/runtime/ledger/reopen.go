@@ -263,7 +263,7 @@ func (l *Ledger) replace(ctx context.Context, a *attempt, r rejection) error {
 }
 
 func (l *Ledger) resolve(ctx context.Context, a *attempt, claims []*deadletter.Claim) error {
-	return l.remove(ctx, claims, messageapi.Resent{Outcome: "done", CID: a.origin.CID})
+	return l.remove(ctx, claims, messageapi.Resent{Outcome: messageapi.OutcomeDone, CID: a.origin.CID})
 }
 
 func (l *Ledger) remove(ctx context.Context, claims []*deadletter.Claim, result messageapi.Resent) error {

@@ -18,7 +18,9 @@ func (l Letter) HasOpenResend() bool {
 }
 
 // isOpen recognizes the result that is stored before the call: no other has both this outcome and a correlation ID.
-func isOpen(result messageapi.Resent) bool { return result.Outcome == "skipped" && result.CID != "" }
+func isOpen(result messageapi.Resent) bool {
+	return result.Outcome == messageapi.OutcomeSkipped && result.CID != ""
+}
 
 // RemoveResent removes a dead letter whose resend has succeeded. It retries while claimed, the context of
 // [Claim.KeepAlive], lasts. After an error, [Store.Run] removes a whole message later, and [Store.UnsavedSuccess] or

@@ -25,7 +25,7 @@ const (
 )
 
 // outcomes maps the stored number of an outcome to its name in the API.
-var outcomes = [...]string{outcomeDone: "done", outcomeFailed: "failed", outcomeRefused: "refused"}
+var outcomes = [...]string{outcomeDone: messageapi.OutcomeDone, outcomeFailed: messageapi.OutcomeFailed, outcomeRefused: messageapi.OutcomeRefused}
 
 // maxTextBytes is the length to which a record's text fields are truncated if they come from outside the node.
 const maxTextBytes = 2000

@@ -41,7 +41,7 @@ func (f *Manager) ReplayFile(ctx context.Context, channelID string, d *connector
 
 // ReplayMessage resends the successful message of a service with a correlation ID.
 func (f *Manager) ReplayMessage(ctx context.Context, serviceName, cid, account string, replay resumable.Replay) error {
-	found, err := f.log.ListLogged(ctx, messageapi.MessageQuery{CID: cid, Service: serviceName, Outcome: []string{outcomeDone}})
+	found, err := f.log.ListLogged(ctx, messageapi.MessageQuery{CID: cid, Service: serviceName, Outcome: []string{messageapi.OutcomeDone}})
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func (f *Manager) ReplayMessage(ctx context.Context, serviceName, cid, account s
 		return errors.New("several messages have its correlation ID")
 	}
 	req := actionRequest{ID: found.Items[0].ID, Key: odb.NewID(), Version: versionCurrent, By: account, SkipOutdated: true, Replay: &replay}
-	if out := f.resendOne(ctx, req); out.Outcome != outcomeDone {
+	if out := f.resendOne(ctx, req); out.Outcome != messageapi.OutcomeDone {
 		return errors.New(out.Error)
 	}
 	return nil

@@ -122,7 +122,7 @@ func TestRequestWithoutContext(t *testing.T) {
 	r.record(t, "fits", fail, func(e *trace.Exchange) { e.Path = "/h/7/a/b" })
 	r.record(t, "moved", fail, func(e *trace.Exchange) { e.Path = "/old/7" })
 	got, err := r.Resend(t.Context(), messageapi.Resend{IDs: []string{"fits", "moved"}}, "ann", content.Permission{})
-	if err != nil || !strings.Contains(got.Items[0].Warning, "without its query and headers") || got.Items[1].Outcome != outcomeSkipped {
+	if err != nil || !strings.Contains(got.Items[0].Warning, "without its query and headers") || got.Items[1].Outcome != messageapi.OutcomeSkipped {
 		t.Fatalf("resend: %+v, %v", got, err)
 	}
 	if params := r.calls[0].HTTP.Params; !reflect.DeepEqual(params, map[string]string{"id": "7", "rest": "a/b"}) {

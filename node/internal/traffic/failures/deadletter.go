@@ -91,7 +91,7 @@ func (h deadLetter) resendWith(ctx context.Context, req actionRequest, kind lett
 	if i := slices.IndexFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == req.Key }); i >= 0 {
 		return resendResponse{Resent: c.Resends[i].Result}
 	}
-	out := resendResponse{Resent: messageapi.Resent{ID: req.ID, Outcome: outcomeSkipped, Was: c.CID, Service: c.Service}}
+	out := resendResponse{Resent: messageapi.Resent{ID: req.ID, Outcome: messageapi.OutcomeSkipped, Was: c.CID, Service: c.Service}}
 	if req.DryRun {
 		out.Message = new(messagelog.ListedLetter(c.Letter))
 	}
@@ -125,7 +125,7 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 	}
 	warnings = append(warnings, kind.warnings(ctx, req, out)...)
 	if err != nil || req.DryRun {
-		out.Outcome, out.Warning = outcomeWaiting, strings.Join(warnings, "; ")
+		out.Outcome, out.Warning = messageapi.OutcomeWaiting, strings.Join(warnings, "; ")
 		return err
 	}
 	claimed, stop, err := c.KeepAlive(ctx)
@@ -150,7 +150,7 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 		c.Resends = slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == key })
 		return errors.Join(err, c.Save(ctx))
 	}
-	if out.Outcome == outcomeDone {
+	if out.Outcome == messageapi.OutcomeDone {
 		if correction != nil {
 			// The new attempt has the only other copy of the original, so wait even for a slow disk.
 			_ = f.log.Flush(ctx)

@@ -33,7 +33,7 @@ func (f *Manager) Discard(ctx context.Context, in messageapi.Discard, account st
 	until := time.Now().Add(maxBulkDuration)
 	for _, id := range in.IDs {
 		if ctx.Err() != nil || time.Now().After(until) {
-			out.Items = append(out.Items, messageapi.Discarded{ID: id, Outcome: outcomeSkipped, Error: "the request timed out; discard it again"})
+			out.Items = append(out.Items, messageapi.Discarded{ID: id, Outcome: messageapi.OutcomeSkipped, Error: "the request timed out; discard it again"})
 			continue
 		}
 		requests, err := f.requestsFor(ctx, id)
@@ -51,5 +51,5 @@ func (f *Manager) Discard(ctx context.Context, in messageapi.Discard, account st
 // DiscardSuperseded discards a failed message that a later one has made obsolete, and reports whether it has.
 func (f *Manager) DiscardSuperseded(ctx context.Context, cid string) bool {
 	out, err := f.Discard(ctx, messageapi.Discard{IDs: []string{cid}}, "a later run", content.Permission{})
-	return err == nil && len(out.Items) > 0 && out.Items[0].Outcome != outcomeSkipped
+	return err == nil && len(out.Items) > 0 && out.Items[0].Outcome != messageapi.OutcomeSkipped
 }

@@ -104,7 +104,7 @@ func (f *Manager) discardOne(ctx context.Context, req actionRequest) (out messag
 
 // skip reports that the service was not called.
 func (r *resendResponse) skip(reason error) {
-	r.Outcome, r.CID, r.Error, r.Editable = outcomeSkipped, "", reason.Error(), nil
+	r.Outcome, r.CID, r.Error, r.Editable = messageapi.OutcomeSkipped, "", reason.Error(), nil
 }
 
 // action returns the result of a request in the form that the log stores.
@@ -115,7 +115,7 @@ func (req actionRequest) action(result messageapi.Resent) messagelog.Action {
 // discardResult reports a discard, or that err has prevented it.
 func discardResult(service, warning string, err error) messageapi.Discarded {
 	if err != nil {
-		return messageapi.Discarded{Service: service, Outcome: outcomeSkipped, Error: err.Error()}
+		return messageapi.Discarded{Service: service, Outcome: messageapi.OutcomeSkipped, Error: err.Error()}
 	}
 	return messageapi.Discarded{Service: service, Outcome: messageapi.ResolvedByDiscard, Warning: warning}
 }

@@ -42,7 +42,7 @@ func (r *resend) reportOutdated(found *resumable.Resend, out *messageapi.Resent)
 	if out.Outdated == 0 {
 		return
 	}
-	out.MayBeOutdated, out.Held = found.Uncertain.Load(), found.SkipOutdated && out.Outcome == outcomeRefused
+	out.MayBeOutdated, out.Held = found.Uncertain.Load(), found.SkipOutdated && out.Outcome == messageapi.OutcomeRefused
 	if found.SkipOutdated { // the error says so
 		return
 	}
@@ -104,7 +104,7 @@ func (f *Manager) laterFileWarnings(ctx context.Context, m messageapi.Message, r
 	if channel, ok := odb.Find[*odb.ChannelSpec](f.cfg.Sender.Snapshot(), "channel", m.Channel); !ok || !channel.File.OldestFirst {
 		return nil
 	}
-	later, err := f.log.ListLogged(ctx, messageapi.MessageQuery{Channel: m.Channel, From: m.At, Outcome: []string{outcomeDone}})
+	later, err := f.log.ListLogged(ctx, messageapi.MessageQuery{Channel: m.Channel, From: m.At, Outcome: []string{messageapi.OutcomeDone}})
 	if err != nil {
 		return []string{"cannot check whether a later file was processed: " + err.Error()}
 	}

@@ -15,19 +15,6 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Outcomes of a call, as in [messageapi.Message.Outcome].
-const (
-	outcomeDone    = "done"
-	outcomeFailed  = "failed"
-	outcomeRefused = "refused"
-)
-
-// Outcomes of a resend or discard that was not carried out.
-const (
-	outcomeSkipped = "skipped"
-	outcomeWaiting = "waiting" // not attempted: a dry run, or the request ran out of time
-)
-
 // The values of [messageapi.Resend.Version]: call the service's current code, or the code that first
 // processed the message.
 const (
@@ -94,7 +81,7 @@ func (f *Manager) resendAll(ctx context.Context, in messageapi.Resend, account s
 	for i, req := range requests {
 		if ctx.Err() != nil || time.Now().After(until) {
 			for _, rest := range requests[i:] {
-				out.Items = append(out.Items, messageapi.Resent{ID: rest.ID, Outcome: outcomeWaiting})
+				out.Items = append(out.Items, messageapi.Resent{ID: rest.ID, Outcome: messageapi.OutcomeWaiting})
 			}
 			break
 		}
@@ -120,12 +107,12 @@ func (f *Manager) requestsFor(ctx context.Context, id string) ([]actionRequest, 
 	if id == "" { // an empty filter would select every message
 		return []actionRequest{{}}, nil
 	}
-	found, err := f.log.Select(ctx, messageapi.MessageQuery{CID: id, Outcome: []string{outcomeFailed, outcomeRefused}}, content.Permission{})
+	found, err := f.log.Select(ctx, messageapi.MessageQuery{CID: id, Outcome: []string{messageapi.OutcomeFailed, messageapi.OutcomeRefused}}, content.Permission{})
 	if err != nil {
 		return nil, err
 	}
 	found.Items = slices.DeleteFunc(found.Items, func(m messageapi.Message) bool {
-		return m.Outcome == outcomeRefused && messagelog.RepliesToSender(m.Transport) && m.Resent+m.DeadLetter == ""
+		return m.Outcome == messageapi.OutcomeRefused && messagelog.RepliesToSender(m.Transport) && m.Resent+m.DeadLetter == ""
 	})
 	if requests := f.resendRequests(ctx, found.Items); len(requests) > 0 {
 		return requests, nil

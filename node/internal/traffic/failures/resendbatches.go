@@ -10,9 +10,6 @@ import (
 	"signalbox.internal/odb"
 )
 
-// outcomeProcessing is the outcome of a resend that is still running when the response is sent.
-const outcomeProcessing = "processing"
-
 // batchResendWait is how long a resend request waits for the result if the message is a file that is processed
 // in batches. After that, the resend continues in the background.
 const batchResendWait = 10 * time.Second
@@ -52,7 +49,7 @@ func resendInBackground(ctx context.Context, run func(context.Context, *messagea
 	case <-timer.C:
 	case <-ctx.Done():
 	}
-	out.Outcome = outcomeProcessing
+	out.Outcome = messageapi.OutcomeProcessing
 	out.Warning = "the file is still being processed; signalbox status shows its progress, and signalbox messages its outcome"
 	return nil
 }

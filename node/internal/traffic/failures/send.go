@@ -127,7 +127,7 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 		setResendResult(out, r.call, err)
 		r.reportOutdated(request, out)
 		r.unconfirmed = request.Unconfirmed.Load()
-		if r.unconfirmed && out.Outcome == outcomeDone {
+		if r.unconfirmed && out.Outcome == messageapi.OutcomeDone {
 			r.warnings = append(r.warnings, unconfirmedWarning)
 		}
 		if err != nil {
@@ -184,7 +184,7 @@ func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, request
 // setResendResult writes the outcome of a call to out. A status of 400 or above is unsuccessful even
 // if the service returned no error.
 func setResendResult(out *messageapi.Resent, c *service.Call, err error) {
-	out.Service, out.Outcome, out.Error, out.Status = c.Service, outcomeDone, "", cmp.Or(c.Reply.Status, http.StatusOK)
+	out.Service, out.Outcome, out.Error, out.Status = c.Service, messageapi.OutcomeDone, "", cmp.Or(c.Reply.Status, http.StatusOK)
 	switch {
 	case err != nil:
 		f := service.AsError(err).Fault()
@@ -194,8 +194,8 @@ func setResendResult(out *messageapi.Resent, c *service.Call, err error) {
 	default:
 		return
 	}
-	out.Outcome = outcomeFailed
+	out.Outcome = messageapi.OutcomeFailed
 	if out.Status < http.StatusInternalServerError {
-		out.Outcome = outcomeRefused
+		out.Outcome = messageapi.OutcomeRefused
 	}
 }

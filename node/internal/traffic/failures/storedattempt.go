@@ -67,7 +67,7 @@ func (h storedAttempt) resendWith(ctx context.Context, req actionRequest, prepar
 	if earlier.SameKey.CID != "" {
 		return resendResponse{Resent: earlier.SameKey}
 	}
-	out := resendResponse{Resent: messageapi.Resent{ID: req.ID, Outcome: outcomeSkipped, Was: t.CID, Service: t.Service, Resolved: skipReason(t) != ""}}
+	out := resendResponse{Resent: messageapi.Resent{ID: req.ID, Outcome: messageapi.OutcomeSkipped, Was: t.CID, Service: t.Service, Resolved: skipReason(t) != ""}}
 	if req.DryRun {
 		out.Message = &t.Message
 	}
@@ -112,7 +112,7 @@ func (f *Manager) resendLocked(ctx context.Context, t *messagelog.Entry, req act
 	r.skipOutdated, r.replay = req.SkipOutdated, req.Replay
 	r.correction, out.Warning = correction, strings.Join(r.warnings, "; ")
 	if req.DryRun {
-		out.Outcome = outcomeWaiting
+		out.Outcome = messageapi.OutcomeWaiting
 		return nil
 	}
 	out.CID = r.call.CID

@@ -58,12 +58,12 @@ func (h Handlers) correctMessage(c *endpoint.Call, in messageapi.Resend) (messag
 		case r.Editable != nil:
 			c.Audit("message input read for a correction")
 		case in.DryRun:
-		case r.CID == "" && r.Outcome != "processing":
+		case r.CID == "" && r.Outcome != messageapi.OutcomeProcessing:
 			c.Audit("corrected message not resent")
 			c.Notes.Failed = true
 		default:
 			c.Audit("message corrected and resent", "bytes", len(*in.Input), "outcome", r.Outcome, "new_cid", r.CID)
-			c.Notes.Failed = r.Outcome == "failed" || r.Outcome == "refused"
+			c.Notes.Failed = r.Outcome == messageapi.OutcomeFailed || r.Outcome == messageapi.OutcomeRefused
 		}
 	}
 	return out, err
