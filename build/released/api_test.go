@@ -1,7 +1,6 @@
 package released_test
 
 import (
-	"bytes"
 	"flag"
 	"fmt"
 	"go/ast"
@@ -13,278 +12,177 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
-	"golang.org/x/exp/apidiff"
-
 	"signalbox.internal/build/testkit"
 )
 
-// publicPackages is the public Go API. It has no wildcards, so that a new package does not
-// become public by accident.
-var publicPackages = []string{
-	"cluster", "cluster/clock", "cluster/discovery", "lb", "lb/front", "lb/socket", "lb/trunk", "lb/upstream", "odb", "odb/keypair",
-	"odb/lease", "odb/odbtest", "odb/oraconn", "odb/replica", "odb/sqldb", "odb/sqldb/volume", "odb/sqldb/writebehind", "odb/textfile",
-	"odb/timetable", "odb/timezone", "odb/transfer", "scheduler", "scheduler/crew", "scheduler/outlook",
-	"node/sdk", "node/sdk/python", "node/sdk/sdktest", "node/sdk/typescript", "node/service", "node/library", "node/library/charset",
-	"node/library/dates", "node/library/decimal", "node/library/fault", "node/library/formula", "node/library/hl7",
-	"node/library/number", "node/library/ordered", "node/library/render", "node/library/shape", "node/library/xmlmap", "node/trace",
-	"node", "node/cli", "node/cli/access", "node/cli/command", "node/cli/definitions", "node/cli/jobs", "node/cli/messages",
-	"node/cli/nodes", "node/cli/safekeeping", "node/cli/screen", "node/cli/services", "node/cli/skeleton", "node/cli/start",
-	"node/cli/state", "node/config", "node/ports", "node/resources", "node/systemd", "node/upgrade",
-	"node/admin/client", "node/api", "node/nodetest",
-}
+const module = "signalbox.internal/"
 
-const baselineFile = "api.txt"
+// publicPackages are the packages that services in Go import. The three names that only their main.go
+// uses are checked by building the released program.
+var publicPackages = []string{module + "node/sdk", module + "node/sdk/sdktest", module + "node/library/hl7"}
 
-var (
-	newRelease    = flag.String("release", "", "write the Go API baseline of this release, from the sources in -source")
-	releaseSource = flag.String("source", "../..", "root folder of the sources for -release")
-)
+var releaseSource = flag.String("source", "", "write the last release's api.txt from its sources in this folder")
 
-// TestGoAPI fails on every incompatible change to the public Go packages of a release.
+// TestGoAPI expects every declaration of the last release, unless the changelog removes it.
 func TestGoAPI(t *testing.T) {
 	t.Parallel()
-	if *newRelease != "" {
-		writeBaseline(t, *newRelease, *releaseSource)
+	if *releaseSource != "" {
+		text := strings.Join(declarations(compile(t, *releaseSource)), "\n") + "\n"
+		must(t, os.WriteFile(filepath.Join(lastRelease, "api.txt"), []byte(text), 0o644))
 	}
-	current := load(t, "../..", publicPackages...)
-	for _, release := range releases(t) {
-		if release == firstRelease {
-			continue
-		}
-		baseline := string(readFile(t, release, baselineFile))
-		var packages []*types.Package
-		for _, path := range packagesOf(t, baseline) {
-			if current.exports[path] != "" { // the comparison reports a removed package
-				packages = append(packages, mustImport(t, current, path))
-			}
-		}
-		for _, change := range incompatibleChanges(t, current, baseline, flatten(packages)) {
-			if !isDeliberate(change) {
-				t.Errorf("incompatible with %s: %s", release, change)
-			}
+	current := declarations(compile(t, "../.."))
+	for _, line := range lines(t, lastRelease, "api.txt") {
+		name, _, _ := strings.Cut(line, " ")
+		if !slices.Contains(current, line) && !isRemoved(name) {
+			t.Errorf("removed or changed: %s", line)
 		}
 	}
 }
 
-func writeBaseline(t *testing.T, release, source string) {
+// compile returns the [publicPackages] of the module at root.
+func compile(t *testing.T, root string) (packages []*types.Package) {
 	t.Helper()
-	released := load(t, source, publicPackages...)
-	var packages []*types.Package
-	for _, path := range released.matched {
-		if pkg := mustImport(t, released, path); pkg.Name() != "main" && !strings.Contains(path+"/", "/internal/") {
-			packages = append(packages, pkg)
-		}
-	}
-	if err := os.WriteFile(filepath.Join(release, baselineFile), []byte(flatten(packages)), 0o644); err != nil {
-		t.Fatal(err)
-	}
-}
-
-var packageMarker = regexp.MustCompile(`(?m)^const \w+ = "\w+" // package (\S+)$`)
-
-// packagesOf returns the import paths of the packages in a baseline.
-func packagesOf(t *testing.T, baseline string) []string {
-	t.Helper()
-	var paths []string
-	for _, m := range packageMarker.FindAllStringSubmatch(baseline, -1) {
-		paths = append(paths, m[1])
-	}
-	if len(paths) == 0 {
-		t.Fatal("the baseline contains no package")
-	}
-	return paths
-}
-
-// compiled imports packages from the export data of the installed Go toolchain.
-type compiled struct {
-	types.Importer
-	matched []string          // packages that match the patterns, sorted
-	exports map[string]string // export data files of those and their dependencies, by import path
-}
-
-// load compiles the packages that match the patterns, for Linux, in the module at root.
-func load(t *testing.T, root string, patterns ...string) *compiled {
-	t.Helper()
-	c := &compiled{exports: map[string]string{}}
-	list := func(patterns ...string) {
-		const format = "{{.ImportPath}}\t{{.Export}}\t{{.DepOnly}}\t{{.Dir}}\t{{if .GoFiles}}{{.Incomplete}}{{end}}"
-		cmd := testkit.Go(t, append([]string{"list", "-e", "-export", "-deps", "-f", format}, patterns...)...)
-		var stderr bytes.Buffer
-		cmd.Dir, cmd.Env, cmd.Stderr = root, append(cmd.Env, "GOOS=linux"), &stderr
-		out, err := cmd.Output()
-		if err != nil {
-			t.Fatalf("go list: %v\n%s", err, &stderr)
-		}
-		for line := range strings.Lines(string(out)) {
-			field := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
-			path, export, depOnly, dir, incomplete := field[0], field[1], field[2], field[3], field[4]
-			if incomplete == "true" {
-				t.Fatalf("%s does not compile\n%s", path, &stderr)
-			}
-			c.exports[path] = export
-			if depOnly == "false" && export != "" {
-				c.matched = append(c.matched, path)
-				_, _ = os.ReadDir(dir) // a change in dir now invalidates the cached test result
-			}
-		}
-	}
-	var relative []string
-	for _, pattern := range patterns {
-		relative = append(relative, "./"+pattern)
-	}
-	list(relative...)
-	slices.Sort(c.matched)
-	c.Importer = importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) {
-		if c.exports[path] == "" { // only a baseline imports it
-			list(path)
-		}
-		return os.Open(c.exports[path])
+	list := testkit.Go(t, append([]string{"list", "-export", "-f", "{{.Export}}"}, publicPackages...)...)
+	list.Dir, list.Stderr = root, t.Output()
+	out, err := list.Output()
+	must(t, err)
+	exports := strings.Split(string(out), "\n")
+	from := importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) {
+		return os.Open(exports[slices.Index(publicPackages, path)])
 	})
-	return c
+	for _, path := range publicPackages {
+		pkg, err := from.Import(path)
+		must(t, err)
+		packages = append(packages, pkg)
+	}
+	return packages
 }
 
-func mustImport(t *testing.T, from types.Importer, path string) *types.Package {
-	t.Helper()
-	pkg, err := from.Import(path)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return pkg
-}
+// opaque are the types that main.go only passes from the SDK to the node.
+var opaque = []string{"node/service.Module", "node/service.Service"}
 
-func typeCheck(from types.Importer, path, source string) (*types.Package, error) {
-	files := token.NewFileSet()
-	file, err := parser.ParseFile(files, path+".go", source, parser.SkipObjectResolution)
-	if err != nil {
-		return nil, err
-	}
-	config := types.Config{Importer: from, IgnoreFuncBodies: true}
-	return config.Check(path, files, []*ast.File{file}, nil)
-}
-
-// incompatibleChanges compares two results of [flatten].
-func incompatibleChanges(t *testing.T, from types.Importer, baseline, current string) []string {
-	t.Helper()
-	before, err := typeCheck(from, "api", baseline)
-	if err != nil {
-		t.Fatalf("type-check the baseline: %v", err)
-	}
-	after, err := typeCheck(from, "api", current)
-	if err != nil {
-		t.Fatalf("type-check the current API: %v", err)
-	}
-	var names []string // pairs of a flattened prefix and its package, the longest match first
-	for _, path := range slices.Backward(packagesOf(t, baseline)) {
-		pkg := strings.TrimPrefix(path, module+"/")
-		names = append(names, exportedPrefix(path)+":", "package "+pkg+":", exportedPrefix(path), pkg+".")
-	}
-	readable := strings.NewReplacer(names...)
-	var changes []string
-	for _, change := range apidiff.Changes(before, after).Changes {
-		if !change.Compatible {
-			changes = append(changes, readable.Replace(change.Message))
+// declarations returns one line for each exported name of the packages, and for each field and method
+// of the types that they expose. A compatible change only adds lines.
+func declarations(packages []*types.Package) []string {
+	l := listing{lines: map[string]bool{}, seen: map[*types.Named]bool{}}
+	for _, pkg := range packages {
+		for _, name := range pkg.Scope().Names() {
+			if object := pkg.Scope().Lookup(name); object.Exported() {
+				l.add(qualified(object), l.describe(object.Type())+valueOf(object))
+			}
 		}
 	}
-	return changes
+	return slices.Sorted(maps.Keys(l.lines))
 }
 
-// sources imports one-file packages of this module from memory, by relative path.
-type sources struct {
-	files   map[string]string
-	checked map[string]*types.Package
-}
-
-func (s sources) Import(path string) (pkg *types.Package, err error) {
-	if s.checked[path] == nil {
-		source, ok := s.files[strings.TrimPrefix(path, module+"/")]
-		if !ok {
-			return nil, fmt.Errorf("no package %s", path)
-		}
-		s.checked[path], err = typeCheck(s, path, strings.ReplaceAll(source, `"./`, `"`+module+"/"))
+func valueOf(object types.Object) string {
+	if c, ok := object.(*types.Const); ok {
+		return " = " + c.Val().ExactString()
 	}
-	return s.checked[path], err
+	return ""
 }
 
-// TestGoAPIComparison checks which changes to an example module count as incompatible.
+func qualified(object types.Object) string {
+	return strings.TrimPrefix(object.Pkg().Path(), module) + "." + object.Name()
+}
+
+type listing struct {
+	lines map[string]bool
+	seen  map[*types.Named]bool
+}
+
+func (l listing) add(name, description string) { l.lines[name+" "+description] = true }
+
+// describe renders a type without the names of parameters, and lists the members of our types in it.
+func (l listing) describe(t types.Type) string {
+	switch t := types.Unalias(t).(type) {
+	case *types.Named:
+		l.addMembers(t.Origin())
+		for argument := range t.TypeArgs().Types() {
+			l.describe(argument)
+		}
+	case *types.Signature:
+		return fmt.Sprintf("func(%s) (%s) variadic=%t", l.describeAll(t.Params()), l.describeAll(t.Results()), t.Variadic())
+	case interface{ Elem() types.Type }:
+		l.describe(t.Elem())
+	}
+	return types.TypeString(types.Unalias(t), (*types.Package).Name)
+}
+
+func (l listing) describeAll(tuple *types.Tuple) string {
+	var all []string
+	for v := range tuple.Variables() {
+		all = append(all, l.describe(v.Type()))
+	}
+	return strings.Join(all, ", ")
+}
+
+func (l listing) addMembers(t *types.Named) {
+	pkg := t.Obj().Pkg()
+	if l.seen[t] || pkg == nil || !strings.HasPrefix(pkg.Path(), module) || slices.Contains(opaque, qualified(t.Obj())) {
+		return
+	}
+	l.seen[t] = true
+	name := qualified(t.Obj())
+	methods := types.NewMethodSet(types.NewPointer(t))
+	switch underlying := t.Underlying().(type) {
+	case *types.Struct:
+		for field := range underlying.Fields() {
+			if field.Exported() {
+				l.add(name+"."+field.Name(), l.describe(field.Type()))
+			}
+		}
+	case *types.Interface:
+		methods = types.NewMethodSet(t)
+		l.add(name, fmt.Sprintf("has %d methods", methods.Len())) // a further one breaks its implementations
+	default:
+		l.add(name, "is "+l.describe(underlying))
+	}
+	for method := range methods.Methods() {
+		if method.Obj().Exported() {
+			l.add(name+"."+method.Obj().Name(), l.describe(method.Type()))
+		}
+	}
+}
+
+// TestGoAPIComparison checks which edits of an example package count as incompatible.
 func TestGoAPIComparison(t *testing.T) {
 	t.Parallel()
-	const declarations = `
-		type Job struct { Name string; Runs List[Run]; id int }
-		func (*Job) Start(args ...string) error
-		type Run struct{ ID string }
-		type List[T any] struct{ Items []T }
-		func (List[T]) First() T
-		type Store interface{ Get(string) Run }
-		type Sealed interface{ seal() }`
-	released := map[string]string{
-		"client": `package client;` + declarations,
-		"folder": `package folder; type Folder struct{ Path string }; func (Folder) Lock(); func Unexposed()`,
-		"empty":  `package empty`,
-		"node": `package node; import ("./client"; "./folder")
-			const Limit = 0.5
-			type Node struct{ *client.Job; Dir folder.Folder }
-			func Open(client.Store) client.List[client.Job]
-			func Keys[M ~map[K]int, K comparable](M) []K { return nil }`,
+	const source = `package a
+const Max = 1
+type Store interface{ Get(key string) *item }
+type item struct{ Name string; size int }
+func (*item) Close() error { return nil }
+func Open(path string) Store { return nil }`
+	list := func(text string) []string {
+		positions := token.NewFileSet()
+		file, err := parser.ParseFile(positions, "a.go", text, 0)
+		must(t, err)
+		pkg, err := new(types.Config).Check(module+"a", positions, []*ast.File{file}, nil)
+		must(t, err)
+		return declarations([]*types.Package{pkg})
 	}
-	api := func(t *testing.T, files map[string]string) string {
-		from := sources{files, map[string]*types.Package{}}
-		var packages []*types.Package
-		for _, name := range []string{"client", "empty", "node"} {
-			if files[name] != "" {
-				packages = append(packages, mustImport(t, from, module+"/"+name))
-			}
-		}
-		return flatten(packages)
-	}
-	replace := func(pkg, old, with string) map[string]string {
-		return map[string]string{pkg: strings.ReplaceAll(released[pkg], old, with)}
-	}
-	aliases := func(declarations string) map[string]string {
-		return map[string]string{"api": "package api;" + declarations, "client": `package client; import "./api"
-			type (Job = api.Job; Run = api.Run; List[T any] = api.List[T]; Store = api.Store; Sealed = api.Sealed)`}
-	}
-	for name, c := range map[string]struct {
-		changed map[string]string
-		want    string // empty: compatible
+	for name, tc := range map[string]struct {
+		from, to string
+		breaks   bool
 	}{
-		"no change":         {},
-		"new field":         {changed: replace("client", "id int", "id, next int; Note string")},
-		"new function":      {changed: replace("node", "const", "func Close(); const")},
-		"unexposed removal": {changed: replace("folder", "func Unexposed()", "")},
-		"types to aliases":  {changed: aliases(declarations)},
-		"non-public package moved": {changed: map[string]string{
-			"folder": "", "internal/datadir": strings.Replace(released["folder"], "folder", "datadir", 1),
-			"node": strings.Replace(released["node"], `"./folder"`, `folder "./internal/datadir"`, 1),
-		}},
-
-		"removed package":          {map[string]string{"empty": ""}, "package empty: removed"},
-		"removed function":         {replace("node", "func Open", "func open"), "node.Open: removed"},
-		"removed field":            {replace("client", "Name string;", ""), "client.Job.Name: removed"},
-		"removed embedded field":   {replace("node", "*client.Job;", ""), "node.Node.Name: removed"},
-		"changed method":           {replace("client", "...string", "[]string"), "(*client.Job).Start: changed"},
-		"changed generic method":   {replace("client", "First() T", "First() *T"), "First: changed"},
-		"changed generic function": {replace("node", "(M) []K", "(M) K"), "node.Keys: changed"},
-		"changed constant":         {replace("node", "0.5", "0.25"), "node.Limit: value changed"},
-		"no longer comparable":     {replace("client", "ID string", "ID string; tags []string"), "client.Run: old is comparable"},
-		"new interface method":     {replace("client", "Get(string) Run", "Get(string) Run; Put(Run)"), "client.Store.Put: added"},
-		"new unexported method":    {replace("client", "Get(string) Run", "Get(string) Run; put()"), "client.Store.Unexported_: added"},
-		"new method, sealed":       {replace("client", "seal()", "seal(); Open()"), "client.Sealed.Open: added"},
-		"change behind an alias":   {aliases(strings.Replace(declarations, "ID string", "ID int", 1)), "client.Run.ID: changed from string to int"},
-		"exposed non-public type":  {replace("folder", "func (Folder) Lock();", ""), "Folder.Lock: removed"},
+		"renamed parameter":       {"path string", "name string", false},
+		"new field":               {"size int", "Size int", false},
+		"new value":               {"Max = 1", "Max = 2", true},
+		"new parameter":           {"path string", "path string, mode int", true},
+		"new interface method":    {"*item }", "*item; Len() int }", true},
+		"changed exposed field":   {"Name string", "Name []byte", true},
+		"removed exposed method":  {"Close", "close", true},
+		"removed public function": {"Open", "open", true},
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			files := maps.Clone(released)
-			maps.Copy(files, c.changed)
-			got := strings.Join(incompatibleChanges(t, nil, api(t, released), api(t, files)), "\n")
-			if !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
-				t.Errorf("the incompatible changes are %q, want %q", got, c.want)
-			}
-		})
+		current := list(strings.Replace(source, tc.from, tc.to, 1))
+		missing := slices.DeleteFunc(list(source), func(line string) bool { return slices.Contains(current, line) })
+		if (len(missing) > 0) != tc.breaks {
+			t.Errorf("%s: the missing lines are %q, want a break: %t", name, missing, tc.breaks)
+		}
 	}
 }

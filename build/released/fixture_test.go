@@ -31,9 +31,11 @@ import (
 	"signalbox.internal/node/wire/revisionapi"
 )
 
-// firstRelease has no replicated ODB, jobs, messages, shared state or Go API baseline. Every
-// other release must have all of them.
+// firstRelease has no replicated ODB, jobs, messages or shared state. Every other release must have all of them.
 const firstRelease = "ecc4c95"
+
+// lastRelease is the only one whose interfaces are recorded.
+const lastRelease = "8f45da4"
 
 // passphrase protects the released backups and the credentials of the desktop app.
 const passphrase = "correct horse battery staple"

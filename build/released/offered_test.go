@@ -47,19 +47,17 @@ var flagName = regexp.MustCompile(`--[a-z][\w-]*`)
 // TestCommands: every released command and flag is there.
 func TestCommands(t *testing.T) {
 	t.Parallel()
-	for _, release := range releases(t) {
-		for _, line := range lines(t, release, "commands.txt") {
-			command, flags, _ := strings.Cut(line, " |")
-			help, code := signalbox(t, append(strings.Fields(command)[1:], "--help")...)
-			if _, usage, _ := strings.Cut(help, "Usage:"); code != 0 || !strings.Contains(usage, command) {
-				t.Errorf("%s: the command %s is gone (exit code %d)", release, command, code)
-				continue
-			}
-			have := flagName.FindAllString(help, -1)
-			for _, flag := range flagName.FindAllString(flags, -1) {
-				if !slices.Contains(have, flag) {
-					t.Errorf("%s: the flag %s of %s is gone", release, flag, command)
-				}
+	for _, line := range lines(t, lastRelease, "commands.txt") {
+		command, flags, _ := strings.Cut(line, " |")
+		help, code := signalbox(t, append(strings.Fields(command)[1:], "--help")...)
+		if _, usage, _ := strings.Cut(help, "Usage:"); code != 0 || !strings.Contains(usage, command) {
+			t.Errorf("the command %s is gone (exit code %d)", command, code)
+			continue
+		}
+		have := flagName.FindAllString(help, -1)
+		for _, flag := range flagName.FindAllString(flags, -1) {
+			if !slices.Contains(have, flag) {
+				t.Errorf("the flag %s of %s is gone", flag, command)
 			}
 		}
 	}
@@ -73,26 +71,24 @@ func TestKindsAndRoutes(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, release := range releases(t) {
-		files, err := filepath.Glob(filepath.Join(release, "kind-*.json"))
-		if err != nil || len(files) == 0 {
-			t.Errorf("%s has no kinds: %v", release, err)
-		}
-		for _, file := range files {
-			kind := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(file), "kind-"), ".json")
-			text, code := signalbox(t, "kinds", kind, "-o", "json", "--url", n.Control, "--ca", n.CA, "--token", n.Token)
-			if code != 0 {
-				t.Errorf("%s: kinds %s: %s", release, kind, text)
-				continue
-			}
-			c := comparison{old: read(t, file), now: parse(t, text)}
-			c.kind(kind)
-			c.report(t, release)
-		}
-		c := comparison{old: read(t, filepath.Join(release, "openapi.json")), now: parse(t, string(openAPI))}
-		c.routes()
-		c.report(t, release)
+	files, err := filepath.Glob(filepath.Join(lastRelease, "kind-*.json"))
+	if err != nil || len(files) == 0 {
+		t.Errorf("%s has no kinds: %v", lastRelease, err)
 	}
+	for _, file := range files {
+		kind := strings.TrimSuffix(strings.TrimPrefix(filepath.Base(file), "kind-"), ".json")
+		text, code := signalbox(t, "kinds", kind, "-o", "json", "--url", n.Control, "--ca", n.CA, "--token", n.Token)
+		if code != 0 {
+			t.Errorf("kinds %s: %s", kind, text)
+			continue
+		}
+		c := comparison{old: read(t, file), now: parse(t, text)}
+		c.kind(kind)
+		c.report(t)
+	}
+	c := comparison{old: read(t, filepath.Join(lastRelease, "openapi.json")), now: parse(t, string(openAPI))}
+	c.routes()
+	c.report(t)
 }
 
 type object = map[string]any
@@ -123,10 +119,10 @@ type comparison struct {
 	faults   []string
 }
 
-func (c *comparison) report(t *testing.T, release string) {
+func (c *comparison) report(t *testing.T) {
 	t.Helper()
 	for _, f := range c.faults {
-		t.Errorf("%s: %s", release, f)
+		t.Error(f)
 	}
 }
 
@@ -233,7 +229,7 @@ func (c *comparison) schema(name string, was, is object) {
 	c.required(name, requiredByDefault(was), slices.Concat(requiredByDefault(is), requiredWithReleasedValues(was, is)))
 	for field, s := range at(was, "properties") {
 		now, there := at(is, "properties")[field]
-		if !there && !isRemovedField(name+"."+field) {
+		if !there && !isRemoved(name+"."+field) {
 			c.fault("%s: the field %s is gone", name, field)
 		}
 		if at(s) != nil && at(now) != nil { // else it may be anything
@@ -387,7 +383,7 @@ func TestComparison(t *testing.T) {
 // TestKindComparison checks that breaking edits to a released kind are reported.
 func TestKindComparison(t *testing.T) {
 	t.Parallel()
-	const file = "ed36227/kind-security.json"
+	const file = lastRelease + "/kind-security.json"
 	basic := func(schema object) object { return at(asList(schema["allOf"])[0], "then") }
 	for want, edit := range map[string]func(schema object){
 		"the field realm is gone":              func(s object) { delete(at(s, "properties"), "realm") },

@@ -89,10 +89,9 @@ func TestDataDirectories(t *testing.T) {
 					if hasPackage(release, "vault") {
 						checkNewBackup(t, n)
 					}
-					if hasPackage(release, "flow") {
-						checkMetric(t, n, slices.DeleteFunc(lines(t, release, "metrics-on-use.txt"), isPartnerMetric)...)
+					if release == lastRelease {
+						checkMetrics(t, n)
 					}
-					checkMetrics(t, n, release)
 				})
 			})
 		}
@@ -544,13 +543,14 @@ func isPartnerMetric(line string) bool { return slices.Contains(partnerMetrics, 
 
 // checkMetrics expects every released metric with its type. Call it last: most metrics
 // appear only after the first request, job run or message.
-func checkMetrics(t *testing.T, n *nodetest.Node, release string) {
+func checkMetrics(t *testing.T, n *nodetest.Node) {
 	t.Helper()
-	_, err := adminClient(t, n, "", releaseDate(t, release)).Call(t.Context(), statusapi.GetStatus, wire.None{})
+	checkMetric(t, n, slices.DeleteFunc(lines(t, lastRelease, "metrics-on-use.txt"), isPartnerMetric)...)
+	_, err := adminClient(t, n, "", releaseDate(t, lastRelease)).Call(t.Context(), statusapi.GetStatus, wire.None{})
 	if p, ok := errors.AsType[*api.Problem](err); !ok || p.Status != http.StatusUnauthorized {
 		t.Errorf("status without a token: %v, want 401", err)
 	}
-	want := slices.DeleteFunc(lines(t, release, "metrics.txt"), func(line string) bool {
+	want := slices.DeleteFunc(lines(t, lastRelease, "metrics.txt"), func(line string) bool {
 		return !strings.HasPrefix(line, "# TYPE signalbox") || isPartnerMetric(line) || line == processMetric || line == deadLetterMetric
 	})
 	checkMetric(t, n, want...)

@@ -6,28 +6,34 @@ import (
 	"testing"
 )
 
-// deliberateRemovals are the fields of definitions and the Go names that were removed on purpose. The
-// comparisons accept their absence, and no other change to them.
-var deliberateRemovals = []string{
-	"hl7_exact", "odb.ChannelSpec.HL7Exact", // HL7 messages are always exact
-	"extend_timeout", "odb.OutgoingSpec.ExtendTimeout", // a timeout always limits the time without progress
-	"node/library/hl7.ParseExact", "node/library/hl7.DecodeExact", "node/library/hl7.Part.DecodeExact", // Parse and Decode are exact
-	"model.order",               // the targets of an integration are always written in the listed order
-	"odb/timetable.CronWarning", // an ambiguous schedule is rejected
+// deliberateRemovals maps the fields and Go names that were removed on purpose to the text with which the
+// changelog names them. The comparisons accept their absence.
+var deliberateRemovals = map[string]string{
+	"hl7_exact":      "hl7_exact",
+	"extend_timeout": "extend_timeout",
+	"model.order":    "Omit `order`",
+	"ParseExact":     "ParseExact",
+	"DecodeExact":    "DecodeExact",
 }
 
-// isRemovedField reports whether the dotted path of a schema's field ends with one of [deliberateRemovals].
-func isRemovedField(path string) bool {
-	return slices.ContainsFunc(deliberateRemovals, func(name string) bool { return strings.HasSuffix(path, "."+name) })
+// isRemoved reports whether the dotted path of a field or Go name ends with one of [deliberateRemovals].
+func isRemoved(path string) bool {
+	for name := range deliberateRemovals {
+		if strings.HasSuffix(path, "."+name) {
+			return true
+		}
+	}
+	return false
 }
 
-// optionalConfirm is the field whose type was changed on purpose, because its zero value repeated steps.
-const optionalConfirm = "node/api.WorkflowAction.Confirm: changed from bool to *bool"
-
-// isDeliberate reports whether a result of [incompatibleChanges] is [optionalConfirm] or one of [deliberateRemovals].
-func isDeliberate(change string) bool {
-	name, removed := strings.CutSuffix(change, ": removed")
-	return removed && slices.Contains(deliberateRemovals, name) || change == optionalConfirm
+func TestChangelogListsRemovals(t *testing.T) {
+	t.Parallel()
+	newest := strings.Split(string(readFile(t, "../../CHANGELOG.md")), "\n## ")[1]
+	for name, text := range deliberateRemovals {
+		if !strings.Contains(newest, text) {
+			t.Errorf("%s is removed, but the newest section of the changelog lacks %q", name, text)
+		}
+	}
 }
 
 // requiredWithReleasedValues returns the fields that only a new value of another field makes optional, as body=mcp

@@ -3,6 +3,7 @@ package rules_test
 import (
 	"cmp"
 	"fmt"
+	"go/ast"
 	"os"
 	"slices"
 	"strings"
@@ -65,20 +66,25 @@ func layering(f file) []string {
 	return violations
 }
 
-// withoutAPI are the packages that a change to node/api must not recompile directly.
+// withoutAPI are the packages that a change to node/api or node/wire must not recompile directly.
 var withoutAPI = []string{
 	"node/internal/connector/...", "node/internal/payload/...", "node/internal/platform/...",
 	"node/internal/runtime/engine/...", "node/library/...", "node/sdk/...", "node/service",
 }
 
 func noAPIImport(f file) []string {
-	if !f.isGo() || f.isTest() || isTestSupport(f.pkg()) || !f.imports(module+"/node/api") {
+	if !f.isGo() || f.isTest() || isTestSupport(f.pkg()) || !slices.ContainsFunc(f.ast.Imports, isAPIImport) {
 		return nil
 	}
 	if !slices.ContainsFunc(withoutAPI, func(pattern string) bool { return covers(pattern, f.pkg()) }) {
 		return nil
 	}
-	return []string{f.path + ": most of the project depends on this package, so it cannot import node/api: move the type to node/api/base and leave an alias"}
+	return []string{f.path + ": most of the project depends on this package, so it cannot import node/api or node/wire: move the type to node/api/base"}
+}
+
+func isAPIImport(spec *ast.ImportSpec) bool {
+	path := importPath(spec)
+	return path == module+"/node/api" || covers(module+"/node/wire/...", path)
 }
 
 // layerOf returns the index of a package's layer, or -1.

@@ -1,5 +1,6 @@
-// Package api declares the JSON types, error codes and headers of the admin API.
-//
-// The server (node/admin), its client (node/admin/client) and the packages that report
-// their state through the API share these types. It performs no I/O.
+// Package api declares what all features of the admin API share: problems and their codes, lists, and
+// packages of code. A feature's own types are in its package under node/wire. It performs no I/O.
 package api
+
+// Prefix is the path below which every route of the API lies.
+const Prefix = "/api/v1"

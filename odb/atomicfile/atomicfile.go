@@ -2,7 +2,7 @@
 // its new content; after a call has succeeded, it has the new content even if the power fails.
 //
 // It is shared by the libraries, the node and the desktop app, which is why it is not in an
-// internal folder. It is not part of the public Go API.
+// internal folder.
 package atomicfile
 
 import (

@@ -6,7 +6,7 @@
 // virus scanner.
 //
 // It is shared by the libraries, the node and the desktop app, which is why it is not in an
-// internal folder. It is not part of the public Go API.
+// internal folder.
 package hostfs
 
 import (

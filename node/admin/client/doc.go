@@ -1,10 +1,7 @@
-// Package client is the typed Go client of the admin API. The API's types are
-// declared in node/api; this package has aliases for them.
+// Package client is the Go client of the admin API. [Client.Call] performs an operation of node/wire.
+// The other methods stream, page or combine operations.
 //
-// It offers [Client] with one method a route, [Problem] for what the API
-// refuses, and [Unreachable] for an API that does not answer. It tries the
-// addresses of several nodes in turn, follows no redirect and keeps no state
-// but the address that answered last.
-//
-// It knows nothing of how a node works. It imports odb and node/api.
+// A rejection is an [*api.Problem], and an API that does not respond is [*Unreachable]. The client tries
+// the addresses of several nodes in turn, follows no redirect and remembers only the address that
+// responded last.
 package client

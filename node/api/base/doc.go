@@ -1,4 +1,3 @@
 // Package base declares the admin API's types and constants that connectors, engines and platform
-// packages produce, so that a change to node/api does not recompile them. Programs use the aliases in
-// node/api; this package is not part of the public Go API.
+// packages produce, so that a change to node/api or node/wire does not recompile them.
 package base

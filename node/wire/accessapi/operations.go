@@ -1,5 +1,4 @@
 // Package accessapi declares the admin operations for accounts and their tokens.
-// It is not part of the public Go API.
 package accessapi
 
 import (

@@ -1,5 +1,4 @@
 // Package alertapi declares the admin operations for alerts and notifiers.
-// It is not part of the public Go API.
 package alertapi
 
 import (

@@ -1,5 +1,4 @@
 // Package auditapi declares the admin operations for the audit log.
-// It is not part of the public Go API.
 package auditapi
 
 import (

@@ -1,5 +1,4 @@
 // Package backupapi declares the admin operations for backups and their schedules.
-// It is not part of the public Go API.
 package backupapi
 
 import (

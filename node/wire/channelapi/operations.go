@@ -1,5 +1,4 @@
 // Package channelapi declares the admin operations for the state of channels.
-// It is not part of the public Go API.
 package channelapi
 
 import (

@@ -1,5 +1,4 @@
 // Package connectionapi declares the admin operations for testing and describing outgoing connections.
-// It is not part of the public Go API.
 package connectionapi
 
 import (

@@ -1,5 +1,5 @@
 // Package consentapi declares the admin operations by which a user signs in at the provider of an OAuth 2
-// security definition. It is not part of the public Go API.
+// security definition.
 package consentapi
 
 import (

@@ -1,5 +1,4 @@
 // Package definitionapi declares the admin operations for kinds and single definitions.
-// It is not part of the public Go API.
 package definitionapi
 
 import (

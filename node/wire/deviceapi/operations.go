@@ -1,5 +1,4 @@
 // Package deviceapi declares the admin operations for Modbus and OPC UA devices.
-// It is not part of the public Go API.
 package deviceapi
 
 import (

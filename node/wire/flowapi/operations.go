@@ -1,5 +1,4 @@
 // Package flowapi declares the admin operations for the flow map.
-// It is not part of the public Go API.
 package flowapi
 
 import (

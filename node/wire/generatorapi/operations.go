@@ -1,5 +1,4 @@
 // Package generatorapi declares the admin operations for generating clients from OpenAPI and WSDL documents.
-// It is not part of the public Go API.
 package generatorapi
 
 import (

@@ -1,3 +1,4 @@
+// Package healthapi declares the findings and conditions of the health model.
 package healthapi
 
 import (

@@ -1,5 +1,4 @@
 // Package hostapi declares the admin operations for setting up other hosts through a node.
-// It is not part of the public Go API.
 package hostapi
 
 import (

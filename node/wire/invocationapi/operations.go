@@ -1,5 +1,4 @@
 // Package invocationapi declares the admin operations for calling a service directly.
-// It is not part of the public Go API.
 package invocationapi
 
 import (

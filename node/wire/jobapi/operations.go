@@ -1,5 +1,4 @@
 // Package jobapi declares the admin operations for jobs, their runs and the scheduler.
-// It is not part of the public Go API.
 package jobapi
 
 import (

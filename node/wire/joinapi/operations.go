@@ -1,5 +1,4 @@
 // Package joinapi declares the admin operations for joining a cluster.
-// It is not part of the public Go API.
 package joinapi
 
 import (

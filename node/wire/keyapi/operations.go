@@ -1,5 +1,4 @@
 // Package keyapi declares the admin operations for the keys that encrypt secrets and gossip.
-// It is not part of the public Go API.
 package keyapi
 
 import (

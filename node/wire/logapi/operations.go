@@ -1,5 +1,4 @@
 // Package logapi declares the admin operations for the nodes' logs.
-// It is not part of the public Go API.
 package logapi
 
 import (

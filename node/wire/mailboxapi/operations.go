@@ -1,5 +1,4 @@
 // Package mailboxapi declares the admin operation that connects a mailbox at Microsoft 365 or Google.
-// It is not part of the public Go API.
 package mailboxapi
 
 import (

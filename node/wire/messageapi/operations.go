@@ -1,5 +1,4 @@
 // Package messageapi declares the admin operations for the message log.
-// It is not part of the public Go API.
 package messageapi
 
 import (

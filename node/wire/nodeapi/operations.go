@@ -1,5 +1,4 @@
 // Package nodeapi declares the admin operations for nodes, their certificates and the load balancer.
-// It is not part of the public Go API.
 package nodeapi
 
 import (

@@ -1,5 +1,4 @@
 // Package outcomeapi declares the admin operations for unknown outcomes.
-// It is not part of the public Go API.
 package outcomeapi
 
 import (

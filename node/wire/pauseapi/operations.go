@@ -1,5 +1,4 @@
 // Package pauseapi declares the admin operations for resuming a paused cluster.
-// It is not part of the public Go API.
 package pauseapi
 
 import (

@@ -1,5 +1,4 @@
 // Package placementapi declares the admin operations for the ODB's checks, replicas and storage.
-// It is not part of the public Go API.
 package placementapi
 
 import (

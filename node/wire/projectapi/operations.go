@@ -1,5 +1,4 @@
 // Package projectapi declares the admin operations for planning, applying and exporting definition files and projects.
-// It is not part of the public Go API.
 package projectapi
 
 import (

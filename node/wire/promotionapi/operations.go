@@ -1,5 +1,4 @@
 // Package promotionapi declares the admin operations for promotions and their verification.
-// It is not part of the public Go API.
 package promotionapi
 
 import (

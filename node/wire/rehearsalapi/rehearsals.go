@@ -1,5 +1,4 @@
 // Package rehearsalapi declares the admin operations that rehearse a change on retained messages.
-// It is not part of the public Go API.
 package rehearsalapi
 
 import (

@@ -1,5 +1,4 @@
 // Package restartapi declares the admin operations for rolling restarts.
-// It is not part of the public Go API.
 package restartapi
 
 import (

@@ -1,5 +1,4 @@
 // Package revisionapi declares the admin operations for the history of the configuration.
-// It is not part of the public Go API.
 package revisionapi
 
 import (

@@ -1,5 +1,4 @@
 // Package serviceapi declares the admin operations for services and their packages.
-// It is not part of the public Go API.
 package serviceapi
 
 import (

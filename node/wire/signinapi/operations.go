@@ -1,5 +1,4 @@
 // Package signinapi declares the admin operations for signing in and out.
-// It is not part of the public Go API.
 package signinapi
 
 import (

@@ -1,5 +1,4 @@
 // Package stateapi declares the admin operations for key-value entries and dictionaries.
-// It is not part of the public Go API.
 package stateapi
 
 import (

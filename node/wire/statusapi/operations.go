@@ -1,5 +1,4 @@
 // Package statusapi declares the admin operations for the status of a cluster, its metrics and its events.
-// It is not part of the public Go API.
 package statusapi
 
 import (

@@ -1,5 +1,4 @@
 // Package supportapi declares the admin operations for support bundles, node settings and profiles.
-// It is not part of the public Go API.
 package supportapi
 
 import (

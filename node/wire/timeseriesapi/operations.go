@@ -1,5 +1,4 @@
 // Package timeseriesapi declares the admin operations for the history of metrics.
-// It is not part of the public Go API.
 package timeseriesapi
 
 import (

@@ -1,5 +1,4 @@
 // Package todoapi declares the admin operations for the list of what waits for a person.
-// It is not part of the public Go API.
 package todoapi
 
 import (

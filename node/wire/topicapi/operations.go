@@ -1,5 +1,4 @@
 // Package topicapi declares the admin operations for topics and their subscriptions.
-// It is not part of the public Go API.
 package topicapi
 
 import (

@@ -1,5 +1,4 @@
 // Package trialapi declares the admin operations for trying undeployed code and previewing samples and tables.
-// It is not part of the public Go API.
 package trialapi
 
 import (

@@ -1,5 +1,4 @@
 // Package upgradeapi declares the admin operations for upgrading a node or a cluster.
-// It is not part of the public Go API.
 package upgradeapi
 
 import (

@@ -1,5 +1,4 @@
 // Package workflowapi declares the admin operations for workflows and their runs.
-// It is not part of the public Go API.
 package workflowapi
 
 import (

@@ -1,4 +1,0 @@
-package api
-
-// Prefix is the path below which every route of the API lies.
-const Prefix = "/api/v1"
