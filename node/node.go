@@ -250,6 +250,11 @@ func Open(ctx context.Context, opts Options) (*Node, error) {
 	if err := all.Declare(); err != nil {
 		return nil, err
 	}
+	if !opts.Upgrade.TakenOver() { // --try has checked, and clients are waiting
+		if err := level.CheckNode(ctx, opts.Config.Dir, opts.Config.Cluster); err != nil {
+			return nil, fmt.Errorf("start node %s: %w", opts.Config.Name, err)
+		}
+	}
 	n := &Node{
 		cfg:        opts.Config,
 		opts:       opts,

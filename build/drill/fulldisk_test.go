@@ -32,7 +32,7 @@ import (
 )
 
 // unguardedRelease is the last release that lets a backlog fill the disk.
-const unguardedRelease = "e3e864dd"
+const unguardedRelease = "e3e864d"
 
 // A backlog that reaches the end of the disk drains completely without more space, and
 // publishing then resumes.

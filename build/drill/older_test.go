@@ -9,29 +9,12 @@ import (
 	"signalbox.internal/node/nodetest"
 )
 
-// asyncRedisRelease is the last release whose Redis followers neither persist nor acknowledge writes.
-const asyncRedisRelease = "ed36227"
-
-// latestRelease is the newest folder in build/released.
-const latestRelease = "8f45da4"
-
-// The release asyncRedisRelease repeats work of ctx.once whose error was wrapped, and has no file.batch or topics.
-func TestReleasedClusterIsUpgraded(t *testing.T) {
-	testkit.NoRerun(t)
-	testkit.Needs(t, testkit.Chaos)
-	upgradeUnderTraffic(t, asyncRedisRelease, "once", "batches", "topics")
-}
-
+// A cluster of the previous release is upgraded node by node under all workloads. It must retain its data, also
+// through a shutdown and a power cut afterwards.
 func TestLatestReleaseIsUpgraded(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Chaos)
-	upgradeUnderTraffic(t, latestRelease)
-}
-
-// upgradeUnderTraffic upgrades a cluster of a release node by node, with all workloads except the
-// unsupported ones. It must retain its data, also through a shutdown and a power cut afterwards.
-func upgradeUnderTraffic(t *testing.T, release string, unsupported ...string) {
-	older := binaryOf(t, release)
+	older := binaryOf(t, testkit.PreviousRelease)
 	for name, tc := range map[string]struct{ inPlace, holderFirst bool }{
 		"restart-holder-first": {false, true},
 		"restart-holder-last":  {false, false},
@@ -44,11 +27,7 @@ func upgradeUnderTraffic(t *testing.T, release string, unsupported ...string) {
 			}
 			rng := testkit.Rand(t)
 			c := newCluster(t, nodetest.NewNet(t, 3), older, "replicated")
-			workloads := allWorkloads()
-			for _, name := range unsupported {
-				delete(workloads, name)
-			}
-			resume := c.run(workloads)
+			resume := c.run(allWorkloads())
 			c.binary = builder.Binary(t)
 			c.fleet.Upgrade(c.binary)
 			holder := c.holder()

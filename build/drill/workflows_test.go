@@ -174,7 +174,7 @@ func (d orderDrill) quiesce() (parked, repeated int) {
 func TestReleasedWorkflowsAreUpgraded(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Chaos)
-	older := binaryOf(t, latestRelease)
+	older := binaryOf(t, testkit.PreviousRelease)
 	if !isolated(t) {
 		return
 	}

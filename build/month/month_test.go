@@ -105,7 +105,8 @@ func (m *month) install() {
 	}
 }
 
-// upgrade ends the ERP's outage after a site's first node, so that both releases deliver the backlog.
+// upgrade ends the ERP's outage afterwards, so that the new release delivers the backlog. Only a single node of
+// such an old release can be upgraded while it runs.
 func (m *month) upgrade(binary string) {
 	for _, s := range append(m.sites, m.test) {
 		s.binary = binary
@@ -113,16 +114,14 @@ func (m *month) upgrade(binary string) {
 	}
 	m.test.upgrade(m.test.fleet.Boxes[0])
 	for _, s := range m.sites {
-		s.underLoad(func() {
-			s.upgrade(s.fleet.Boxes[0])
-			s.erp.start(m.t)
-			if len(s.fleet.Boxes) > 1 {
-				m.rehearseOnMixedReleases(s)
-			}
-			for _, b := range s.fleet.Boxes[1:] {
-				s.upgrade(b)
-			}
-		})
+		if len(s.fleet.Boxes) == 1 {
+			s.underLoad(func() { s.upgrade(s.fleet.Boxes[0]) })
+		} else {
+			s.stop()
+			s.fleet.Start(s.fleet.Boxes...)
+			s.awaitCluster()
+		}
+		s.erp.start(m.t)
 		s.basicTraffic()
 		s.verify()
 	}

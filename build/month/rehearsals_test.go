@@ -3,29 +3,8 @@
 package month_test
 
 import (
-	"os"
-	"slices"
 	"strings"
-
-	"signalbox.internal/node/api"
-	"signalbox.internal/node/wire"
-	"signalbox.internal/node/wire/rehearsalapi"
 )
-
-// rehearseOnMixedReleases runs while only a site's first node is upgraded. The others must be reported.
-func (m *month) rehearseOnMixedReleases(s *site) {
-	code, err := os.ReadFile(m.source("billing.ts"))
-	s.must(err)
-	changed := api.NewPackage("billing", map[string][]byte{"billing.ts": append(code, "// changed\n"...)})
-	r, err := s.api().Call(s.t.Context(), rehearsalapi.StartRehearsal, wire.WithBody(rehearsalapi.Request{Packages: []api.Package{changed}}))
-	s.must(err)
-	id := rehearsalapi.IDInput{ID: r.ID}
-	s.await("a rehearsal without the older nodes", func() (bool, any, error) {
-		r, err := s.api().Call(s.t.Context(), rehearsalapi.ShowRehearsal, id)
-		older := slices.ContainsFunc(r.Omissions, func(o rehearsalapi.Omission) bool { return strings.Contains(o.Text, "older release") })
-		return older && r.Incomplete && r.Verdict == rehearsalapi.VerdictNotRehearsed, r, err
-	})
-}
 
 // retainSamples enables samples on a site only. Later promotions and renames must not disable them.
 func (s *site) retainSamples() {

@@ -20,36 +20,31 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Two nodes of an earlier release and a witness apply the same writes while they are upgraded. Their replicas
-// are compared only afterwards, without a request, and are equal. A witness that differs is repaired like a node.
+// Two nodes of the previous release and a witness apply the same writes while they are upgraded. Their replicas
+// are compared afterwards, without a request, and are equal. A witness that differs is repaired like a node.
 func TestReplicasAreComparedAfterAnUpgrade(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	testkit.NoRerun(t)
-	for _, release := range []string{"3e6959c", "e047736"} {
-		t.Run(release, func(t *testing.T) {
-			c := newWitnessCluster(t, testkit.BinaryOf(t, release))
-			upgrade := func(node int) {
-				c.set(node, memberKilled)
-				c.binaries[node] = builder.Binary(t)
-				c.set(node, memberRunning)
-				c.awaitWrites()
-			}
-			upgrade(nodeA)
-			c.awaitCheck(odb.FindingWarning, "not supported by node "+c.fleet.Boxes[nodeB].Name)
-			upgrade(nodeB)
-			var compared *placementapi.ODBComparison
-			testkit.Eventually(t, "a comparison of all members", func() bool {
-				g, err := c.api(nodeB).Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
-				compared = g.Comparison
-				return err == nil && compared != nil && len(compared.Missing) == 0
-			})
-			if len(compared.Differences) > 0 {
-				t.Fatalf("a false alarm: %+v", compared)
-			}
-			c.repairWitness()
-			c.requireNoLoss()
-		})
+	c := newWitnessCluster(t, testkit.BinaryOf(t, testkit.PreviousRelease))
+	upgrade := func(node int) {
+		c.set(node, memberKilled)
+		c.binaries[node] = builder.Binary(t)
+		c.set(node, memberRunning)
+		c.awaitWrites()
 	}
+	upgrade(nodeA)
+	upgrade(nodeB)
+	var compared *placementapi.ODBComparison
+	testkit.Eventually(t, "a comparison of all members", func() bool {
+		g, err := c.api(nodeB).Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
+		compared = g.Comparison
+		return err == nil && compared != nil && len(compared.Missing) == 0
+	})
+	if len(compared.Differences) > 0 {
+		t.Fatalf("a false alarm: %+v", compared)
+	}
+	c.repairWitness()
+	c.requireNoLoss()
 }
 
 // awaitCheck waits until the comparison of a check through the first node has a finding.

@@ -10,20 +10,16 @@ import (
 	"signalbox.internal/odb"
 )
 
-// beforeBalancing is the commit of the last program whose nodes answer only for themselves.
-const beforeBalancing = "8169e11"
-
-// Three nodes that do not know of each other's balancers are upgraded one by one while
-// clients call the others: nothing fails, and the new ones do not take the old ones for
-// broken.
+// Three nodes of the previous release are upgraded one by one while clients call the others. Nothing fails, and the
+// new nodes do not consider the old ones down.
 func TestOlderClusterIsUpgraded(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()
-	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, beforeBalancing), Older: true, Nodes: 3})
+	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, testkit.PreviousRelease), Older: true, Nodes: 3})
 	there := takeOrders(t, f, "")
 	f.Upgrade(builder.Binary(t))
-	s := startStream(t, f.Boxes[0], there, rate()/4) // an older node does all of it alone
+	s := startStream(t, f.Boxes[0], there, rate()/4)
 	for _, i := range []int{1, 2, 0} {
 		b, stays := f.Boxes[i], f.Boxes[(i+1)%3]
 		s.during("upgraded "+b.Name, func() {

@@ -5,8 +5,6 @@ package nodetest_test
 import (
 	"context"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -231,15 +229,11 @@ func TestWitnessUnderFaults(t *testing.T) {
 	c.requireNoLoss()
 }
 
-// A remote upgrade switches the witness first. The nodes of 3e6959c cannot call it while it leads.
+// A remote upgrade switches the witness first.
 func TestWitnessWithOlderNodes(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	testkit.NoRerun(t)
-	c := newWitnessCluster(t, testkit.BinaryOf(t, "3e6959c"))
-	testkit.Eventually(t, "the witness to read the address that an older node does not send", func() bool {
-		stored, _ := os.ReadFile(filepath.Join(c.witnessDir, "witness.json"))
-		return strings.Contains(string(stored), strings.TrimPrefix(c.fleet.Boxes[nodeB].Control, "https://"))
-	})
+	c := newWitnessCluster(t, testkit.BinaryOf(t, testkit.PreviousRelease))
 	c.electWitness()
 	c.binaries[nodeB] = builder.Binary(t)
 	c.electWitness()

@@ -95,7 +95,7 @@ var (
 		(*certificates.Manager)(nil), (*consumer.Manager)(nil), (*datadir.Folder)(nil), (*deadletter.Store)(nil), (*floating.Floating)(nil),
 		(*jobs.Schedule)(nil), (*kv.Store)(nil), (*mesh.Mesh)(nil), (*messagelog.Log)(nil), (*otlp.Exporter)(nil),
 		(*odbtime.Follower)(nil), (*outgoing.Manager)(nil), (*reconcile.Reconciler)(nil), (*security.Manager)(nil), (*topics.Manager)(nil),
-		(*raftgroup.Group)(nil), (*rejoin.Manager)(nil),
+		(*raftgroup.Group)(nil), (*rejoin.Manager)(nil), (*member.Roster)(nil),
 	}
 	_ interface {
 		reconcile.Manager

@@ -72,21 +72,25 @@ func (inst *instance) probe(ctx context.Context, address string, interval time.D
 }
 
 // storedServers returns the latest membership in the log or snapshot.
-func (inst *instance) storedServers() (all []raft.Server, err error) {
+func (inst *instance) storedServers() ([]raft.Server, error) {
+	return storedServers(inst.logStore, inst.snapshots)
+}
+
+func storedServers(log *logStore, snapshots raft.SnapshotStore) (all []raft.Server, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("read membership from the log: %v", p)
 		}
 	}()
-	inst.logStore.mu.Lock()
-	err = inst.logStore.run(`SELECT data FROM entry WHERE type = ? ORDER BY position DESC LIMIT 1`, func(s *sqlite3.Stmt) {
+	log.mu.Lock()
+	err = log.run(`SELECT data FROM entry WHERE type = ? ORDER BY position DESC LIMIT 1`, func(s *sqlite3.Stmt) {
 		all = raft.DecodeConfiguration(s.ColumnBlob(0, nil)).Servers
 	}, int64(raft.LogConfiguration))
-	inst.logStore.mu.Unlock()
+	log.mu.Unlock()
 	if len(all) > 0 || err != nil {
 		return all, err
 	}
-	saved, err := inst.snapshots.List()
+	saved, err := snapshots.List()
 	if err == nil && len(saved) > 0 {
 		all = saved[0].Configuration.Servers
 	}

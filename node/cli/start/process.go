@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/node/internal/storage/placement"
 	"signalbox.internal/node/systemd"
 	"signalbox.internal/node/upgrade"
@@ -46,6 +47,9 @@ func addTry(cmd *cobra.Command) *bool {
 func (a *app) try(ctx context.Context, cfg config.Config) error {
 	q, err := a.readQuestion()
 	if err != nil {
+		return err
+	}
+	if err := level.CheckNode(ctx, cfg.Dir, cfg.Cluster); err != nil {
 		return err
 	}
 	steps, err := placement.Plan(ctx, cfg.Dir, q.ODB, slog.New(slog.DiscardHandler))

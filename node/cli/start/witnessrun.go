@@ -65,7 +65,7 @@ func (a *app) tryWitness(ctx context.Context) error {
 	if _, err := a.readQuestion(); err != nil {
 		return err
 	}
-	steps, err := witness.Migrations(ctx, a.NodeDir())
+	steps, err := witness.Try(ctx, a.NodeDir())
 	if err != nil {
 		return err
 	}

@@ -30,9 +30,6 @@ import (
 	"signalbox.internal/odb"
 )
 
-// beforeForwarding is the last release whose nodes all write their own publications.
-const beforeForwarding = "ccbc6bb5d"
-
 // The disabled subscription retains every stored message, so its depth shows duplicates.
 const forwardingDefinitions = `- {kind: outgoing, name: partner, spec: {type: http, url: %q, allow: [127.0.0.0/8]}}
 - {kind: channel, name: billing, spec: {transport: topic, topic: {name: orders}, service: t.forward, max_in_flight: 16}}
@@ -112,25 +109,15 @@ func TestTopicWriterFailsReplicated(t *testing.T) {
 func failTopicWriter(t *testing.T, dsn string) int64 {
 	t.Helper()
 	testkit.NoRerun(t)
-	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, beforeForwarding), Older: true, Nodes: 3, ODB: dsn, Fixed: true})
+	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: kittest.Binary(t), Nodes: 3, ODB: dsn, Fixed: true})
 	s := &sequences{t: t, last: map[string]int{}}
 	partner := httptest.NewServer(s)
 	defer partner.Close()
 	writer, others := subscribeFleet(t, f, partner.URL)
-	f.Upgrade(kittest.Binary(t))
-	restart := func(b *nodetest.Box) {
-		if err := b.Stop(); err != nil {
-			t.Fatal(err)
-		}
-		b.Start()
-	}
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	var publishers sync.WaitGroup
 	t.Cleanup(publishers.Wait)
-	for _, b := range others {
-		restart(b)
-	}
 	for i := range 16 {
 		publishers.Go(func() { s.publish(ctx, others[i%2].API, fmt.Sprint("k", i)) })
 	}
@@ -158,10 +145,7 @@ func failTopicWriter(t *testing.T, dsn string) int64 {
 		}
 	}
 
-	testkit.Eventually(t, "the older release rejects a batch", func() bool { return failures() > 0 })
-	s.awaitProgress("while the writer has an older release")
-	restart(writer)
-	s.awaitProgress("after its upgrade")
+	s.awaitProgress("before any failure")
 	rotate(odb.Draining, writer)
 	s.awaitProgress("while the writer is drained")
 	rotate(odb.Online, writer)

@@ -111,13 +111,9 @@ func TestIdentityAcrossAnUpgrade(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()
 	older, current := testkit.BinaryOf(t, beforeRequestIDs), currentBinary(t)
-	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: older, Older: true, Nodes: 2})
-	first, second := f.Boxes[0], f.Boxes[1]
+	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: older, Older: true, Nodes: 1})
+	first := f.Boxes[0]
 	s := shopOn(t, nodeOf(t, first), "sqlite:"+first.Dir+"/../odb.sqlite")
-	upgrade := func(b *nodetest.Box) {
-		s.text(nil, b.Stop())
-		b.Start()
-	}
 	s.startPacking("parcel")
 	resent := []string{s.failOnTopic("orders", "letter"), s.fail("/order", "logged", keyHeader, "k"), s.fail("/hook", "hook", signed("hook")...), s.fail("/scan", "parcel")}
 	expired := s.failOnTopic("orders", "expired")
@@ -126,21 +122,8 @@ func TestIdentityAcrossAnUpgrade(t *testing.T) {
 	s.wantBooked("scan", "parcel", 2)
 
 	f.Upgrade(current)
-	upgrade(second)
-	old, upgraded := s.Node, nodeOf(t, second)
-	for no, nodes := range map[string][]*nodetest.Node{"old first": {old, upgraded}, "upgraded first": {upgraded, old}} {
-		for _, s.Node = range nodes {
-			s.fail("/order", no, cidHeader, "from-a-site", keyHeader, no)
-			s.fail("/hook", no+" hook", signed(no+" hook", cidHeader, "from-a-site")...)
-		}
-		s.wantBooked("pay", no, 1)
-		s.wantBooked("pay", no+" hook", 1)
-	}
-	s.Node = old
-	s.killDuringRequests(f, "mixed", repeatableRequests()...)
-
-	second.Start()
-	upgrade(first)
+	s.text(nil, first.Stop())
+	first.Start()
 	s.Node = nodeOf(t, first)
 	for _, cid := range resent {
 		s.resend(cid)

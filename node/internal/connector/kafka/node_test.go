@@ -228,8 +228,8 @@ func TestUpgradeAdoptsOffsets(t *testing.T) {
 	var builder nodetest.Builder
 	t.Cleanup(builder.Remove)
 	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, beforeStoredPositions), Older: true, Nodes: 2})
-	upgraded, older := f.Boxes[0], f.Boxes[1]
-	s := newSite(t, 2, older.API)
+	first, second := f.Boxes[0], f.Boxes[1]
+	s := newSite(t, 2, second.API)
 	s.setChannel("paused", nil)
 	s.awaitMembers("paused", 2)
 	s.setChannel("paused", spec{"enabled": false})
@@ -238,19 +238,20 @@ func TestUpgradeAdoptsOffsets(t *testing.T) {
 	s.awaitMembers(group, 2)
 
 	f.Upgrade(builder.Binary(t))
-	check(t, upgraded.Stop())
-	upgraded.Start()
-	s.api = upgraded.API
+	check(t, second.Stop())
+	check(t, first.Stop())
+	f.Start(first, second)
+	s.api = first.API
 	s.awaitMembers(group, 2)
 	s.send(0, 1)
 	s.awaitAll(group)
 
-	check(t, older.Stop())
-	check(t, upgraded.Stop())
+	check(t, second.Stop())
+	check(t, first.Stop())
 	s.send(0, 1)
 	s.awaitExpiry(group)
-	f.Start(upgraded, older)
-	s.api = upgraded.API
+	f.Start(first, second)
+	s.api = first.API
 	s.awaitAll(group)
 	s.awaitGaps(nil)
 

@@ -21,6 +21,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/joinapi"
 	"signalbox.internal/odb"
@@ -268,6 +269,9 @@ func (j *joiner) settle(ctx context.Context, b *joinapi.JoinBundle) (Joined, err
 	}
 	if err := j.keepMembers(b.Members); err != nil {
 		return Joined{}, err
+	}
+	if err := level.CheckNode(ctx, j.cfg.Dir, b.Cluster); err != nil { // tryODB can migrate the ODB
+		return Joined{}, fmt.Errorf("join cluster: %w; then join again with the same directory and token", err)
 	}
 	if err := j.tryODB(ctx, b.ODB); err != nil {
 		return Joined{}, err

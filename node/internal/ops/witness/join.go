@@ -215,7 +215,7 @@ func sameNodes(a, b []odb.Member) bool {
 		return false
 	}
 	for i := range a {
-		if a[i].ID != b[i].ID || a[i].Control != b[i].Control || a[i].Removed != b[i].Removed {
+		if a[i].ID != b[i].ID || a[i].Control != b[i].Control || a[i].Removed != b[i].Removed || a[i].Version != b[i].Version {
 			return false
 		}
 	}

@@ -71,10 +71,7 @@ func Open(ctx context.Context, dir string, program Program, log *slog.Logger) (*
 }
 
 func (w *Witness) open(ctx context.Context, program Program) (err error) {
-	if w.identity, err = cluster.OpenIdentity(filepath.Join(w.dir, datadir.Keys)); err != nil {
-		return err
-	}
-	if err = w.use(w.s); err != nil {
+	if err = w.prepare(ctx); err != nil {
 		return err
 	}
 	if w.listener, err = new(net.ListenConfig).Listen(ctx, "tcp", w.s.Listen); err != nil {
@@ -97,6 +94,17 @@ func (w *Witness) open(ctx context.Context, program Program) (err error) {
 	}
 	w.upgrades = w.newMember(program, trust)
 	return nil
+}
+
+// prepare loads the keys, and checks that this release may run beside the nodes. It changes nothing.
+func (w *Witness) prepare(ctx context.Context) (err error) {
+	if w.identity, err = cluster.OpenIdentity(filepath.Join(w.dir, datadir.Keys)); err != nil {
+		return err
+	}
+	if err = w.use(w.s); err != nil {
+		return err
+	}
+	return level.CheckWitness(ctx, w.trust(func(string) bool { return true }), w.s.Cluster.Group, w.s.Cluster.Nodes)
 }
 
 // Info is what people want to know of a witness that runs.

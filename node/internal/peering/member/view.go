@@ -3,12 +3,14 @@ package member
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
 	"time"
 
 	"signalbox.internal/cluster"
+	"signalbox.internal/node/api/release"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/syserr"
 )
@@ -51,6 +53,17 @@ func (r *Roster) Views() []View {
 	}
 	slices.SortFunc(out, func(a, b View) int { return strings.Compare(a.Name+"\x00"+a.ID, b.Name+"\x00"+b.ID) })
 	return out
+}
+
+// Problems reports the running nodes whose release is too old to run beside this one. They cannot know that.
+func (r *Roster) Problems() (all []odb.Problem) {
+	for _, v := range r.Views() {
+		if v.Gossips && !v.Local && release.LevelOf(v.Meta.Version).Unsupported() {
+			reason := fmt.Sprintf("node %s runs Signalbox %s, which cannot run beside this release; stop it and upgrade it", v.Name, v.Meta.Version)
+			all = append(all, odb.Problem{Kind: "node", Name: v.Name, Reason: reason})
+		}
+	}
+	return all
 }
 
 // view joins what is known of a node; the caller holds the lock.

@@ -6,8 +6,10 @@ import (
 	"errors"
 	"log/slog"
 	"net"
+	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
@@ -95,6 +97,17 @@ func ReplicaDir(dir, group string) string {
 		return filepath.Join(dir, "replica")
 	}
 	return filepath.Join(dir, "replica-"+group)
+}
+
+// StoredGroups returns the names of the groups that have a replica in a data directory.
+func StoredGroups(dir string) (groups []string) {
+	entries, _ := os.ReadDir(dir) //nolint:errcheck // an unreadable directory has none
+	for _, e := range entries {
+		if name, group, _ := strings.Cut(e.Name(), "-"); name == "replica" && e.IsDir() {
+			groups = append(groups, group)
+		}
+	}
+	return groups
 }
 
 // baseInterval returns the unit of the replica's timeouts and intervals ([replica.Config.Pace]) for a

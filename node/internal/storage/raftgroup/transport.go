@@ -70,8 +70,13 @@ func (g *Group) dial(ctx context.Context, group, address string) (net.Conn, erro
 	if hostPort == "" {
 		return nil, fmt.Errorf("reach the replica on node %s: its address is unknown", id)
 	}
-	d := tls.Dialer{NetDialer: &net.Dialer{Timeout: dialTimeout}, Config: g.peerConfig().ClientTLS(id, cluster.ReplicaProtocol)}
-	conn, err := d.DialContext(ctx, "tcp", hostPort)
+	return Dial(ctx, g.peerConfig(), group, peer.Target{ID: id, Control: hostPort})
+}
+
+// Dial connects to the replica of the named group on a node or witness.
+func Dial(ctx context.Context, trust cluster.PeerConfig, group string, to peer.Target) (net.Conn, error) {
+	d := tls.Dialer{NetDialer: &net.Dialer{Timeout: dialTimeout}, Config: trust.ClientTLS(to.ID, cluster.ReplicaProtocol)}
+	conn, err := d.DialContext(ctx, "tcp", to.Control)
 	if err != nil {
 		return nil, err
 	}

@@ -149,9 +149,7 @@ func TestTideNode(t *testing.T) {
 func TestTideCluster(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()
-	var without nodetest.Builder
-	t.Cleanup(without.Remove)
-	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: without.Binary(t), Nodes: 2, ODB: "replicated"})
+	f := nodetest.NewFleet(t, nodetest.FleetConfig{Binary: testkit.BinaryOf(t, testkit.PreviousRelease), Older: true, Nodes: 2, ODB: "replicated"})
 	first, second, witnessDir := f.Boxes[0], f.Boxes[1], t.TempDir()
 	witnessFlags := []string{"witness", "--dir", witnessDir, "--name", "third", "--listen", testkit.Address(t)}
 	witness, err := f.Run(0, append(witnessFlags, f.Token(joinapi.CreateJoinToken{Witness: true}))...)
