@@ -149,7 +149,7 @@ func (im *zatoImport) run(ctx context.Context, files []string) error {
 		}
 		return zato.Convert(in, zato.Config{
 			Current: current, Services: services, Placeholder: im.placeholder, Allow: im.allow, Disabled: im.disabled,
-			References: im.to != "", LookupEnv: im.a.Env.LookupEnv, Code: code, NoKeepSlashes: im.noKeepSlashes,
+			References: im.to != "", LookupEnv: im.a.Env.LookupEnv, Code: code,
 		})
 	})
 }

@@ -19,10 +19,8 @@ import (
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/cli/skeleton"
 	"signalbox.internal/node/internal/importer/openapi"
-	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/node/wire/generatorapi"
-	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )
 
@@ -152,14 +150,6 @@ func (im *openAPIImport) createConnection(ctx context.Context, documentURL strin
 		return "", command.Usagef("the document has no absolute server URL; specify one with --url")
 	}
 	return "created", im.create(ctx, c)
-}
-
-// lacksHTTPSetting reports whether a member of the cluster does not know a boolean setting of HTTP connections.
-func lacksHTTPSetting(ctx context.Context, c *client.Client, name string) bool {
-	probe := `{kind: outgoing, name: import-probe, spec: {url: "https://example.invalid", ` + name + `: true}}`
-	_, err := c.Call(ctx, projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: []projectapi.Document{{Name: "probe.yaml", Text: probe}}}))
-	problem, ok := errors.AsType[*api.Problem](err)
-	return ok && problem.Code == api.CodeInvalid
 }
 
 func (im *openAPIImport) create(ctx context.Context, c *client.Client) error {

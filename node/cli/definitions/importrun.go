@@ -31,7 +31,6 @@ type importRun struct {
 	dryRun bool
 	code   *project // deployed in the same revision; nil if there is none
 
-	noKeepSlashes bool // a member lacks that setting
 }
 
 func (im *importRun) flags(cmd *cobra.Command) {
@@ -80,7 +79,6 @@ func (im *importRun) run(ctx context.Context, convert func(current []odb.Definit
 	if err != nil {
 		return err
 	}
-	im.noKeepSlashes = lacksHTTPSetting(ctx, c, "keep_slashes")
 	result, err := convert(current)
 	if err != nil {
 		return err

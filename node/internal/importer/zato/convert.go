@@ -32,8 +32,6 @@ type Config struct {
 	Disabled  bool
 	LookupEnv func(string) (string, bool) // nil finds no variable
 	Code      *Code                       // nil if only configuration is imported
-	// NoKeepSlashes omits keep_slashes, because a member of the cluster does not support it.
-	NoKeepSlashes bool
 }
 
 // Convert makes definitions of an input. It changes the input, which must not be

@@ -95,8 +95,6 @@ func (c *converter) slashes(j *job) {
 	c.retain(j, "keep_slashes")
 	switch {
 	case !strings.Contains(scalarText(j.spec["url"]), "{") || j.spec["keep_slashes"] != nil:
-	case c.cfg.NoKeepSlashes:
-		j.note("url_path", "a slash in a parameter is sent as %%2F, unlike in Zato; upgrade all members of the cluster and set keep_slashes=true")
 	case c.current[j.o.typ.kind+"/"+j.as] != nil:
 		j.note("url_path", "the existing connection sends a slash in a parameter as %%2F, unlike in Zato; set keep_slashes=true to change that")
 	default:

@@ -25,7 +25,6 @@ func TestSlashesInPathParameters(t *testing.T) {
 		"without parameter": {path: "/api"},
 		"existing":          {path: "/api/{resource}", change: existing(`{"url":"https://crm.example"}`), warns: true},
 		"second import":     {path: "/api/{resource}", change: existing(`{"url":"https://crm.example","keep_slashes":true}`), set: true},
-		"older member":      {path: "/api/{resource}", change: func(c *zato.Config) { c.NoKeepSlashes = true }, warns: true},
 	} {
 		got := about(t, convert(t, fmt.Sprintf(`outgoing_rest: [{name: crm, host: "https://crm.example", url_path: %q}]`, c.path), c.change), "crm")
 		if strings.Contains(got.spec, "keep_slashes") != c.set || strings.Contains(fmt.Sprint(got.Notes), "%2F") != c.warns {
