@@ -122,21 +122,21 @@ func (c *releasedCluster) refusesToStart(members, command, dir string) {
 	before := c.digests(dir)
 	c.refuses(members, builder.Binary(c.t), command, "--dir", dir)
 	if after := c.digests(dir); !maps.Equal(before, after) {
-		c.t.Fatalf("the files were\n%x\nand are\n%x", before, after)
+		c.t.Fatalf("the files were\n%v\nand are\n%v", before, after)
 	}
 }
 
 // digests omits what carries no data: empty files, and the index that any reader of SQLite builds.
-func (c *releasedCluster) digests(dir string) map[string][32]byte {
+func (c *releasedCluster) digests(dir string) map[string]string {
 	c.t.Helper()
-	files, all := os.DirFS(dir), map[string][32]byte{}
+	files, all := os.DirFS(dir), map[string]string{}
 	c.must(fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() || strings.HasSuffix(name, "-shm") {
 			return err
 		}
 		content, err := fs.ReadFile(files, name)
 		if len(content) > 0 {
-			all[name] = sha256.Sum256(content)
+			all[name] = fmt.Sprintf("%.4x", sha256.Sum256(content))
 		}
 		return err
 	}))

@@ -22,7 +22,7 @@ func applyJournaled(ctx context.Context, db *sqldb.DB, a journaledSet) (odb.Revi
 	return db.ApplyJournaled(ctx, a.Set, a.Write)
 }
 
-// ApplyJournaled implements [odb.Journals]. Every member must support it; an older replica stops.
+// ApplyJournaled implements [odb.Journals].
 func (s *Store) ApplyJournaled(ctx context.Context, set odb.ChangeSet, write odb.JournalWrite) (odb.Revision, error) {
 	return submit[odb.Revision](ctx, s, journaledCommand, "", journaledSet{set, write})
 }

@@ -36,14 +36,11 @@ func (w *Witness) newMember(p Program, trust cluster.PeerConfig) *rolling.Member
 // Try checks that this binary could take over the witness in a directory, and returns the migrations that it would
 // apply to the replica. The witness may be running.
 func Try(ctx context.Context, dir string) ([]string, error) {
-	s, err := readSettled(dir)
-	if err != nil {
+	w := &Witness{dir: dir}
+	if err := w.prepare(ctx); err != nil {
 		return nil, err
 	}
-	if err := (&Witness{dir: dir, s: s}).prepare(ctx); err != nil {
-		return nil, err
-	}
-	_, steps, err := replica.Plan(ctx, raftgroup.ReplicaDir(dir, s.Cluster.Group))
+	_, steps, err := replica.Plan(ctx, raftgroup.ReplicaDir(dir, w.s.Cluster.Group))
 	return steps, err
 }
 

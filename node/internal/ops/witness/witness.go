@@ -58,7 +58,7 @@ type Witness struct {
 func Open(ctx context.Context, dir string, program Program, log *slog.Logger) (*Witness, error) {
 	w := &Witness{dir: dir, log: cmp.Or(log, slog.Default()).With("component", "witness")}
 	var err error
-	if w.s, err = readSettled(dir); err != nil {
+	if err = w.prepare(ctx); err != nil {
 		return nil, fmt.Errorf("open witness: %w", err)
 	}
 	if w.unlock, err = datadir.Lock(dir); err != nil {
@@ -71,9 +71,6 @@ func Open(ctx context.Context, dir string, program Program, log *slog.Logger) (*
 }
 
 func (w *Witness) open(ctx context.Context, program Program) (err error) {
-	if err = w.prepare(ctx); err != nil {
-		return err
-	}
 	if w.listener, err = new(net.ListenConfig).Listen(ctx, "tcp", w.s.Listen); err != nil {
 		return err
 	}
@@ -96,15 +93,19 @@ func (w *Witness) open(ctx context.Context, program Program) (err error) {
 	return nil
 }
 
-// prepare loads the keys, and checks that this release may run beside the nodes. It changes nothing.
-func (w *Witness) prepare(ctx context.Context) (err error) {
+// prepare reads the settings and keys, and checks that this release may run beside the nodes. It changes nothing.
+func (w *Witness) prepare(ctx context.Context) error {
+	s, err := readSettled(w.dir)
+	if err != nil {
+		return err
+	}
 	if w.identity, err = cluster.OpenIdentity(filepath.Join(w.dir, datadir.Keys)); err != nil {
 		return err
 	}
-	if err = w.use(w.s); err != nil {
+	if err = w.use(s); err != nil {
 		return err
 	}
-	return level.CheckWitness(ctx, w.trust(func(string) bool { return true }), w.s.Cluster.Group, w.s.Cluster.Nodes)
+	return level.CheckWitness(ctx, w.trust(func(string) bool { return true }), s.Cluster.Group, s.Cluster.Nodes)
 }
 
 // Info is what people want to know of a witness that runs.
