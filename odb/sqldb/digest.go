@@ -87,7 +87,7 @@ func destinations(columns []column) []any {
 		case "INT", "FLAG":
 			dest[i] = new(sql.NullInt64)
 		case "BLOB":
-			dest[i] = new(sql.RawBytes)
+			dest[i] = new(sql.Null[[]byte]) // sql.RawBytes would not tell an empty value from NULL
 		default:
 			dest[i] = new(sql.NullString)
 		}
@@ -105,9 +105,9 @@ func valueOf(dest any) any {
 		if v.Valid {
 			return v.String
 		}
-	case *sql.RawBytes:
-		if *v != nil {
-			return []byte(*v)
+	case *sql.Null[[]byte]:
+		if v.Valid {
+			return v.V
 		}
 	}
 	return nil
