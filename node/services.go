@@ -185,7 +185,7 @@ func (n *Node) openInvoker() error {
 	}
 	n.invoker = service.NewInvoker(service.Config{
 		Registry: n.registry,
-		Host:     host.WithReadOnly(mcp.ReadOnlyOperations),
+		Host:     host,
 		Observer: n.observer(),
 		Uses:     n.edges,
 		Outcomes: n.trackers(),

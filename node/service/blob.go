@@ -25,7 +25,7 @@ const blobPrefix = "sbxblob_"
 // Blob is a handle to bytes that the node holds until the root call ends. It is valid in
 // nested and parallel calls. Only the ID identifies the bytes: a service may change Type and Name.
 type Blob struct {
-	ID   string `json:"$blob"`
+	ID   string `json:"$blob" input:"keep"`
 	Size int64  `json:"size"` // in bytes
 	Type string `json:"type"` // media type; empty if unknown
 	Name string `json:"name"` // file name; empty if unknown

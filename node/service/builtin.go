@@ -17,7 +17,21 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/charset"
+	"signalbox.internal/node/library/effect"
 )
+
+// Effects declares what the operations of the invoker, the engines and blobs do.
+var Effects = effect.Declarations{
+	"invoke":       effect.Transient | effect.InCluster, // nested operations have their own effects
+	"parallel":     effect.Transient | effect.InCluster,
+	"respond":      effect.Transient | effect.InCluster,
+	"log":          effect.Transient | effect.InCluster,
+	"track":        effect.Transient | effect.InCluster,
+	"blob.release": effect.Transient | effect.InCluster,
+	"remaining":    effect.Computes | effect.InCluster,
+	"call":         effect.Computes | effect.InCluster,
+	"blob":         effect.Computes | effect.InCluster,
+}
 
 // builtinOps are the operations that need nothing but the invoker:
 //

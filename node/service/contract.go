@@ -124,8 +124,8 @@ type Call struct {
 	// saves the caller a context of its own.
 	Deadline time.Time
 
-	// External marks a topic's message that an API client has published. Unlike with a service's message,
-	// no field is omitted from it for an input type of an earlier release.
+	// External marks a topic's message that an API client has published. It never counts as a message
+	// that the node has built, so no undeclared field is omitted from it.
 	External bool
 
 	// Listed marks a root call that is part of a [Task] of its caller, so the invoker adds none.

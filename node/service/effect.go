@@ -4,7 +4,9 @@ import (
 	"encoding/json"
 	"sync/atomic"
 
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/library/ordered"
+	"signalbox.internal/node/library/sqleffect"
 )
 
 // effects counts the operations of one call and its nested calls that may have changed
@@ -72,34 +74,34 @@ func (c *Call) NoteEffect() {
 // NoteOperation records a finished host operation for [Call.WatchEffects], [Call.HasUnknownEffect] and
 // [Call.PartnerStatus], and returns the result of [MayHaveEffect]. The host does that for every operation
 // that it runs; the test kits call it for their fakes.
-func (c *Call) NoteOperation(op string, args, result []byte, err error) (effect bool) {
+func (c *Call) NoteOperation(op string, args, result []byte, err error) (changed bool) {
 	return c.endOperation(c.beginEffect(op, args), op, args, result, err)
 }
 
-func (c *Call) endOperation(end func(effect bool), op string, args, result []byte, err error) (effect bool) {
+func (c *Call) endOperation(end func(changed bool), op string, args, result []byte, err error) (changed bool) {
 	c.notePartnerStatus(op, result, err)
-	effect = MayHaveEffect(op, args, result, err)
-	if effect && !confirmed(op, result, err) {
+	changed = MayHaveEffect(op, args, result, err)
+	if changed && !confirmed(op, result, err) {
 		c.countUnknown()
 	}
-	end(effect)
-	return effect
+	end(changed)
+	return changed
 }
 
 // beginEffect counts an operation on another system as a possible effect until end says
 // whether it was one. A Go service can give up on an operation that is still running.
-func (c *Call) beginEffect(op string, args json.RawMessage) (end func(effect bool)) {
-	n := int64(1)
-	if withinCluster(op) {
+func (c *Call) beginEffect(op string, args json.RawMessage) (end func(changed bool)) {
+	does, n := effect.Of(op), int64(1)
+	if does.Is(effect.InCluster) {
 		n = 0
 	}
 	watched := c.effects.Load() // another thread may start watching before the operation ends
 	watched.addRunning(n)
-	return func(effect bool) {
-		if effect {
+	return func(changed bool) {
+		if changed {
 			c.NoteEffect()
 			watched.noteConnection(args)
-			for e := watched; e != nil && (op == "modbus.write" || op == "opcua.write"); e = e.outer {
+			for e := watched; e != nil && does.Is(effect.Device); e = e.outer {
 				e.writes.Add(1)
 			}
 		}
@@ -142,7 +144,7 @@ type TransactionEffects struct {
 // Add records that c runs the statement sql in the transaction.
 func (t *TransactionEffects) Add(c *Call, sql string) {
 	watched := c.effects.Load()
-	if _, known := t.watchers[watched]; known || watched == nil || !sqlDML.MatchString(sql) || plainQuery(sql) {
+	if _, known := t.watchers[watched]; known || watched == nil || !sqlDML.MatchString(sql) || sqleffect.OnlyReads(sql) {
 		return
 	}
 	if t.watchers == nil {

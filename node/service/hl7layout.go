@@ -6,14 +6,22 @@ import (
 	"strings"
 
 	"github.com/tidwall/gjson"
+
+	"signalbox.internal/node/library/nodemessage"
 )
 
 // layoutPrefix starts the member "layout" of a parsed HL7 message, which records how the message was written.
 const layoutPrefix = "er7_"
 
-func isHL7Message(object map[string]any) bool {
+// hl7Message describes a parsed HL7 message. Its segments are the partner's.
+var hl7Message = nodemessage.Message{Fields: []string{"layout"}}
+
+func recognizeHL7(object map[string]any) *nodemessage.Message {
 	layout, _ := object["layout"].(string)
-	return hasFields(object, "segments") && strings.HasPrefix(layout, layoutPrefix)
+	if object["segments"] == nil || !strings.HasPrefix(layout, layoutPrefix) {
+		return nil
+	}
+	return &hl7Message
 }
 
 // mayHaveLayout is a quick test for a JSON text with an HL7 message that has a layout.

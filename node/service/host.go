@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/library"
+	"signalbox.internal/node/library/effect"
 )
 
 // maxHostArgs is the largest argument of a host operation, in bytes.
@@ -21,19 +22,13 @@ type Operation func(ctx context.Context, c *Call, args json.RawMessage) (any, er
 
 // Host is the table of operations that services may use. It is complete when
 // the node starts and never changes.
-type Host struct {
-	ops     map[string]Operation
-	library map[string]bool // the operations that only compute
-
-	readOnly map[string]Operation // those of read-only calls; nil: they are not restricted
-}
+type Host struct{ ops map[string]Operation }
 
 // NewHost joins groups of operations; two of one name are an error. The
 // operations of node/library and those of the invoker are always there.
 func NewHost(groups ...map[string]Operation) (*Host, error) {
-	h := &Host{ops: map[string]Operation{}, library: map[string]bool{}}
+	h := &Host{ops: map[string]Operation{}}
 	for name, op := range library.Ops() {
-		h.library[name] = true
 		h.ops[name] = func(ctx context.Context, _ *Call, args json.RawMessage) (any, error) {
 			result, err := op(ctx, args)
 			return result, libraryError(err)
@@ -52,11 +47,10 @@ func NewHost(groups ...map[string]Operation) (*Host, error) {
 
 // Restricted returns a host whose operations fail with the error that deny returns for their name, if any.
 func (h *Host) Restricted(deny func(name string) error) *Host {
-	out := &Host{ops: maps.Clone(h.ops), library: h.library, readOnly: maps.Clone(h.readOnly)}
+	out := &Host{ops: maps.Clone(h.ops)}
 	for name := range h.ops {
 		if err := deny(name); err != nil {
 			out.ops[name] = func(context.Context, *Call, json.RawMessage) (any, error) { return nil, err }
-			delete(out.readOnly, name)
 		}
 	}
 	return out
@@ -66,7 +60,7 @@ func (h *Host) Restricted(deny func(name string) error) *Host {
 func (h *Host) Names() []string { return slices.Sorted(maps.Keys(h.ops)) }
 
 func (h *Host) run(ctx context.Context, c *Call, name string, args []byte) (result []byte, err error) {
-	op, ok := h.operation(c, name)
+	op, ok := h.ops[name]
 	if !ok {
 		return nil, Errorf(http.StatusInternalServerError, CodeOperation, "unknown host operation %q", name)
 	}
@@ -79,12 +73,17 @@ func (h *Host) run(ctx context.Context, c *Call, name string, args []byte) (resu
 	if err := checkStorable(name, args); err != nil {
 		return nil, err
 	}
-	if !h.library[name] {
-		if err := c.checkGuard(name); err != nil {
-			return nil, err
+	does := effect.Of(name)
+	if c.Agent().ReadOnly {
+		if !permitsReadOnly(does, args) {
+			return nil, ReadOnlyError(name)
 		}
+		ctx = effect.WithReadOnly(ctx)
 	}
-	if c.effects.Load() != nil && !h.library[name] {
+	if err := c.checkGuard(does); err != nil {
+		return nil, err
+	}
+	if c.effects.Load() != nil && !does.Is(effect.Computes) {
 		end := c.beginEffect(name, args)
 		defer func() { c.endOperation(end, name, args, result, err) }()
 	}

@@ -8,7 +8,9 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"sync"
+
+	"signalbox.internal/node/library/effect"
+	"signalbox.internal/node/library/sqleffect"
 )
 
 // failureDetails are the fields of [Error.Details] that say how far an operation got.
@@ -56,27 +58,39 @@ func OutcomeUnknown(err error) bool {
 
 // MayHaveEffect reports whether a finished host operation may have changed another system,
 // or has an unknown outcome. It is false only for a read, a request that was never sent and
-// a request that the other system rejected; an operation that it does not know counts as a
+// a request that the other system rejected; an undeclared operation counts as a
 // write. Nodes and both test kits use it to decide whether failed ctx.once work may run again.
 func MayHaveEffect(op string, args, result []byte, err error) bool {
 	if OutcomeUnknown(err) {
 		return true
 	}
-	e := AsError(err)
-	if withinCluster(op) || e != nil && neverSent(e) {
+	does, e := effect.Of(op), AsError(err)
+	if does.Is(effect.InCluster) || e != nil && neverSent(e) {
 		return false
 	}
-	switch group, verb, _ := strings.Cut(op, "."); group {
-	case "http":
-		return httpEffect(args, result)
-	case "soap":
-		return e == nil || !detailsOf(e).soapRejection()
-	case "sql":
-		return !slices.Contains([]string{"begin", "commit", "rollback", "fetch", "close", "dialect"}, verb) && sqlEffect(args, e)
-	case "file":
-		return fileEffect(verb, e)
+	if does.Is(effect.ByStatement) {
+		return statementsTookEffect(effect.SQLOf(args), e)
 	}
-	return true
+	if op == "sql.commit" { // [TransactionEffects] knows whether the transaction has written
+		return false
+	}
+	return does.Writes(args) && !rejected(op, result, e)
+}
+
+// rejected reports whether the other system has definitely rejected a write. A file.write that fails with not_found
+// was not rejected: the recipient may already have collected the file.
+func rejected(op string, result []byte, e *Error) bool {
+	group, verb, _ := strings.Cut(op, ".")
+	switch {
+	case group == "http":
+		return responseStatus(result)/100 == 4
+	case group == "soap" && e != nil:
+		return detailsOf(e).soapRejection()
+	case group == "file" && e != nil:
+		reason := detailsOf(e).Reason
+		return reason == "exists" || reason == "not_allowed" || reason == "not_found" && verb == "move"
+	}
+	return false
 }
 
 // confirmed reports whether an operation that may have had an effect got a definite response. An HTTP
@@ -89,97 +103,37 @@ func confirmed(op string, result []byte, err error) bool {
 	return json.Unmarshal(result, &response) == nil && response.Status < http.StatusInternalServerError
 }
 
-// withinCluster reports whether an operation itself changes no other system. Nested calls
-// report their own operations.
-func withinCluster(op string) bool {
-	group, _, _ := strings.Cut(op, ".")
-	return op == "workflow.read" || slices.Contains([]string{"invoke", "parallel", "respond", "log", "track", "remaining", "call", "outgoing", "kv", "cache", "dictionary", "variable", "secret", "lock", "once", "blob", "xlsx", "zip", "eml", "pgp", "integration", "records"}, group)
-}
-
 func neverSent(e *Error) bool {
 	return detailsOf(e).Sent == false || slices.Contains([]string{CodeArguments, CodeOperation, CodeNoOut, CodeOutDown, CodeNotAllow}, e.Code)
 }
 
-// httpEffect is false for a safe method and for a 4xx response.
-func httpEffect(args, result []byte) bool {
-	var request struct {
-		Method                              string
-		JSON, Text, Base64, Blob, Multipart json.RawMessage
-	}
-	if json.Unmarshal(args, &request) != nil {
-		return true
-	}
-	hasBody := request.JSON != nil || request.Text != nil || request.Base64 != nil || request.Blob != nil || request.Multipart != nil
-	if request.Method == "" && !hasBody || slices.Contains([]string{http.MethodGet, http.MethodHead, http.MethodOptions}, request.Method) {
-		return false
-	}
-	var response struct{ Status int }
-	return json.Unmarshal(result, &response) != nil || response.Status/100 != 4
-}
-
-// fileEffect is false for a read and for a change that the file system rejected. A write
-// that fails with not_found counts: the recipient may already have collected the file.
-func fileEffect(verb string, e *Error) bool {
-	if verb == "list" || verb == "stat" || verb == "read" {
-		return false
-	}
-	if e == nil {
-		return true
-	}
-	reason := detailsOf(e).Reason
-	return reason != "exists" && reason != "not_allowed" && (reason != "not_found" || verb != "move")
-}
-
 var (
-	sqlQuery = regexp.MustCompile(`(?is)^(\s|\(|--[^\n]*\n)*(select|with)\b`)
-	sqlDML   = regexp.MustCompile(`(?is)^(\s|\(|--[^\n]*\n)*(select|with|insert|update|delete|replace|merge)\b`)
-	sqlWrite = regexp.MustCompile(`(?i)\b(insert|update|delete|merge|into)\b`)
-	sqlCall  = sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile("([\\pL\\w$.\"`]+)\\s*\\(") })
-	// sqlPure matches the keywords and standard functions that may precede a parenthesis in a read.
-	sqlPure = sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(`(?i)^(select|distinct|from|join|on|using|where|and|or|not|in|exists|any|all|as|by|having|union|` +
-			`over|filter|when|then|else|values|count|sum|min|max|avg|coalesce|nullif|ifnull|nvl|cast|lower|upper|trim|length|` +
-			`substr|substring|concat|round|abs|now|date|extract|to_char|to_date|row_number)$`)
-	})
+	sqlDML       = regexp.MustCompile(`(?is)^(\s|\(|--[^\n]*\n)*(select|with|insert|update|delete|replace|merge)\b`)
+	sqlSavepoint = regexp.MustCompile(`(?i)^\s*(savepoint|release|rollback|set\s+(local|transaction|constraints))\b`)
 )
 
-var sqlSavepoint = regexp.MustCompile(`(?i)^\s*(savepoint|release|rollback|set\s+(local|transaction|constraints))\b`)
-
-// sqlEffect is false for plain queries and for statements that the database rolled back. A
+// statementsTookEffect is false for reads and for statements that the database rolled back. A
 // procedure or DDL may commit before it fails. [TransactionEffects] tracks the other statements
 // of an open transaction.
-func sqlEffect(args []byte, e *Error) bool {
-	type statement struct{ SQL string }
-	var in struct {
-		statement
-		Statements  []statement
-		Transaction string
-	}
-	if json.Unmarshal(args, &in) != nil {
-		return true
-	}
-	if in.Transaction != "" && (sqlDML.MatchString(in.SQL) || sqlSavepoint.MatchString(in.SQL)) {
-		return false
-	}
-	if len(in.Statements) == 0 {
-		in.Statements = []statement{in.statement}
-	}
-	rejected := false
+func statementsTookEffect(in effect.SQL, e *Error) bool {
+	failed := false
 	if e != nil && e.Code == CodeSQL {
 		d := detailsOf(e)
-		rejected = d.SQLState != nil || d.Number != nil || d.Constraint != nil
+		failed = d.SQLState != nil || d.Number != nil || d.Constraint != nil
 	}
-	return slices.ContainsFunc(in.Statements, func(s statement) bool {
-		rolledBack := rejected && sqlDML.MatchString(s.SQL)
-		return !rolledBack && !plainQuery(s.SQL)
+	return slices.ContainsFunc(in.Statements, func(sql string) bool {
+		isPending := in.Transaction != "" && (sqlDML.MatchString(sql) || sqlSavepoint.MatchString(sql))
+		isRolledBack := failed && sqlDML.MatchString(sql)
+		return !isPending && !isRolledBack && !sqleffect.OnlyReads(sql)
 	})
 }
 
-// plainQuery reports whether sql is a query that neither writes nor calls a stored function.
-// In doubt, as with such words in a literal, it is not.
-func plainQuery(sql string) bool {
-	if !sqlQuery.MatchString(sql) || sqlWrite.MatchString(sql) {
-		return false
+// TakesEffect reports whether an operation changes stored state or another system as soon as it is executed.
+// The statements of an open SQL transaction do that with its commit. result can be nil.
+func TakesEffect(op string, args, result []byte) bool {
+	does := effect.Of(op)
+	if does.Is(effect.ByStatement) {
+		return statementsTookEffect(effect.SQLOf(args), nil)
 	}
-	return !slices.ContainsFunc(sqlCall().FindAllStringSubmatch(sql, -1), func(m []string) bool { return !sqlPure().MatchString(m[1]) })
+	return does.Is(effect.Transient) || does.Writes(args) && !rejected(op, result, nil)
 }

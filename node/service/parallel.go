@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"net/http"
 	"sync"
+
+	"signalbox.internal/node/library/effect"
 )
 
 // maxParallel is how many calls may run in one parallel operation.
@@ -30,7 +32,7 @@ func CheckParallel(ops []string) error {
 		return Errorf(http.StatusInternalServerError, CodeTooLarge, "parallel has %d calls; at most %d are allowed", len(ops), maxParallel)
 	}
 	for _, op := range ops {
-		if withinCluster(op) && op != "invoke" && op != "outgoing.ping" {
+		if effect.Of(op).Is(effect.InCluster) && op != "invoke" {
 			return Errorf(http.StatusInternalServerError, CodeArguments, "parallel cannot run %s; it accepts services and operations of outgoing connections", op)
 		}
 	}

@@ -107,7 +107,7 @@ func (v *Validator) Validate(text []byte, report func(Violation)) {
 		return
 	}
 	if mayHaveLayout(text) {
-		if reduced := s.omitAddedFields(text); reduced != nil {
+		if reduced := s.omitUndeclared(text, recognizeHL7); reduced != nil {
 			text = reduced
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"regexp"
 	"slices"
 
+	"signalbox.internal/node/library/nodemessage"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/protocol"
@@ -50,6 +51,8 @@ type Descriptor struct {
 	Metadata any
 	// Input replaces the decoding by the channel's body setting. It can be nil.
 	Input InputFunc
+	// Messages describes the inputs that the connector builds itself, as with Input or Readings.
+	Messages []nodemessage.Message
 }
 
 // InputFunc converts the body of a delivery to the input of a service. It also runs for dead

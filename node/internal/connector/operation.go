@@ -9,6 +9,7 @@ import (
 	"reflect"
 
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 )
 
@@ -16,6 +17,7 @@ import (
 // JSON object; from their Go type come the checks, the method in the SDKs and its
 // stand-in in the test kits.
 type Operation struct {
+	Effect effect.Effect
 	Help   string       // one sentence for those who write services
 	Args   reflect.Type // a struct that embeds [On]; its fields have json and help tags
 	Result reflect.Type // what encodes to the answer
@@ -75,9 +77,9 @@ func (o On) Target() string { return o.Connection }
 // Do makes the operation called name, run by a function of the link. L is the
 // connector's type of link, or an interface that several have. Errors are
 // [*service.Error]s, or [Seen] when they tell how the far side is.
-func Do[L any, A Arguments, R any](name, help string, run func(ctx context.Context, link L, c *service.Call, args *A) (R, error)) Operation {
+func Do[L any, A Arguments, R any](name string, does effect.Effect, help string, run func(ctx context.Context, link L, c *service.Call, args *A) (R, error)) Operation {
 	return Operation{
-		Help: help, Args: reflect.TypeFor[A](), Result: reflect.TypeFor[R](),
+		Effect: does, Help: help, Args: reflect.TypeFor[A](), Result: reflect.TypeFor[R](),
 		Decode: func(raw json.RawMessage) (Arguments, error) {
 			args := new(A)
 			if q, ok := any(args).(Quick); !ok || !q.ReadQuick(raw) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 )
 
@@ -29,7 +30,7 @@ func openDoor(_ context.Context, d *door, _ *service.Call, a *openArgs) (int, er
 
 func TestOperation(t *testing.T) {
 	t.Parallel()
-	op := Do("door.open", "Opens it.", openDoor)
+	op := Do("door.open", effect.Writes, "Opens it.", openDoor)
 	args, err := op.Decode(json.RawMessage(`{"connection":"front","times":2}`))
 	if err != nil || args.Target() != "front" {
 		t.Fatalf("Decode() = %+v, %v; want the connection front", args, err)
@@ -53,7 +54,7 @@ func TestOperationArguments(t *testing.T) {
 	for name, tc := range tests {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			_, err := Do("door.open", "Opens it.", openDoor).Decode(json.RawMessage(tc.args))
+			_, err := Do("door.open", effect.Writes, "Opens it.", openDoor).Decode(json.RawMessage(tc.args))
 			e, ok := errors.AsType[*service.Error](err)
 			if !ok || e.Code != service.CodeArguments || !strings.Contains(e.Message, tc.want) {
 				t.Errorf("Decode(%s) = %v, want %s with %q", tc.args, err, service.CodeArguments, tc.want)

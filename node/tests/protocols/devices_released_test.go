@@ -2,6 +2,7 @@ package protocols_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -50,12 +51,13 @@ export const untyped = store("untyped");
 export const declaring = store("declaring", t.object({ ...fields, id: t.string() }));
 export const nested = store("nested", t.object({ batch: t.array(Reading) }));
 export const subscriber = store("subscriber", Reading);
+export const narrow = store("narrow", t.object({ values: t.any() }));
 export const step = store("step", Reading);
 export const typedStep = store("typed.step");
 export const flow = workflow({ name: "flow", id: () => "only", run(w, r: any) { w.step("store", step, r); } });
 export const typedFlow = workflow({ name: "typed.flow", input: Reading, id: () => "only", run(w, r) { w.step("store", typedStep, r); } });
 export const relay = service({ name: "relay", handle(ctx, r: any) {
-  for (const name of ["untyped", "declaring", "go", "dataclass", "pydantic", "flow", "typed.flow"]) ctx.invoke(name, r);
+  for (const name of ["untyped", "declaring", "go", "dataclass", "pydantic", "narrow", "go.narrow", "python.narrow", "flow", "typed.flow"]) ctx.invoke(name, r);
   ctx.invoke("nested", { batch: [r] });
   ctx.publish("devices", r);
 } });`
@@ -85,6 +87,16 @@ class Model(BaseModel, extra="forbid"):
 @service("dataclass")
 def store_dataclass(ctx: Context, reading: Reading) -> None:
     ctx.kv.set("dataclass", reading)
+
+
+@dataclass
+class Values:
+    values: dict[str, Any]
+
+
+@service("python.narrow")
+def store_values(ctx: Context, reading: Values) -> None:
+    ctx.kv.set("python.narrow", reading)
 
 
 @service("pydantic")
@@ -174,7 +186,11 @@ func TestReleasedTypesGetRelayedReadings(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	s, err := sdk.Func("go", func(ctx *sdk.Ctx, in *releasedReading) (*struct{}, error) { return nil, ctx.KV().Set("go", in, 0) })
-	module, err := sdk.NewModule("go", []service.Service{s}, err)
+	type values struct {
+		Values map[string]any `json:"values"`
+	}
+	narrow, narrowErr := sdk.Func("go.narrow", func(ctx *sdk.Ctx, in *values) (*struct{}, error) { return nil, ctx.KV().Set("go.narrow", in, 0) })
+	module, err := sdk.NewModule("go", []service.Service{s, narrow}, errors.Join(err, narrowErr))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -193,6 +209,9 @@ func TestReleasedTypesGetRelayedReadings(t *testing.T) {
 	awaitFields(t, n.API, "declaring", "id quality time values")
 	for _, name := range []string{"go", "dataclass", "pydantic", "nested", "subscriber", "step", "typed.step"} {
 		awaitFields(t, n.API, name, "quality time values")
+	}
+	for _, name := range []string{"narrow", "go.narrow", "python.narrow"} {
+		awaitFields(t, n.API, name, "values")
 	}
 
 	// The same fields are unknown in a caller's input.

@@ -2,7 +2,11 @@ package services_test
 
 import (
 	"fmt"
+	"maps"
+	"net/http"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"signalbox.internal/build/testkit"
@@ -49,8 +53,13 @@ export const sql = service({ name: "sql", handle: (ctx, { text, inTransaction }:
 // deployReadOnly offers the services of readOnlyCode as read-only tools. db is the spec of their SQL connection.
 func (a agent) deployReadOnly(db string) {
 	a.T.Helper()
+	a.deployWork(slices.Collect(maps.Keys(readOnlyWork)), db)
+}
+
+func (a agent) deployWork(bodies []string, db string) {
+	a.T.Helper()
 	var work strings.Builder
-	for body := range readOnlyWork {
+	for _, body := range bodies {
 		fmt.Fprintf(&work, "%q: () => %s,\n", body, body)
 	}
 	a.Apply("- {kind: outgoing, name: out, spec: {type: folder, folder: {root: out}}}\n- {kind: outgoing, name: db, spec: {type: sql, " + db + "}}")
@@ -76,6 +85,49 @@ func TestMCPReadOnly(t *testing.T) {
 	a.wantCalls("")
 	kittest.WantInvoke(t, a.API, "work", `{"work":"p.post(\"/refund\")"}`, "{}")
 	a.wantCalls("refund")
+}
+
+// overridingWork has GET requests that a server can execute as DELETE. The connections have an override in their settings.
+var overridingWork = []string{
+	`p.get("/o", { headers: { "X-HTTP-Method-Override": "DELETE" } })`,
+	`p.get("/o", { headers: { "x-http-method": "DELETE" } })`,
+	`p.get("/o", { headers: { "X_METHOD_OVERRIDE": "DELETE" } })`,
+	`p.get("/o", { query: { _method: "DELETE" } })`,
+	`p.get("/o?a=1&%5Fmethod=DELETE")`,
+	`p.get("/o", { json: { _method: "DELETE" } })`,
+	`ctx.conn.http("header").get("/o")`,
+	`ctx.conn.http("query").get("/o")`,
+	`ctx.conn.http("url").get("/o")`,
+}
+
+func TestMCPReadOnlyRejectsMethodOverrides(t *testing.T) {
+	t.Parallel()
+	var received atomic.Int64
+	url := kittest.Serve(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/o" {
+			received.Add(1)
+		}
+	}))
+	a := newAgent(t)
+	a.Apply(strings.ReplaceAll(`
+- {kind: outgoing, name: partner, spec: {allow: [127.0.0.0/8], url: "URL"}}
+- {kind: outgoing, name: header, spec: {allow: [127.0.0.0/8], url: "URL", headers: {x-HTTP-method-override: DELETE}}}
+- {kind: outgoing, name: query, spec: {allow: [127.0.0.0/8], url: "URL", query: {_method: DELETE}}}
+- {kind: outgoing, name: url, spec: {allow: [127.0.0.0/8], url: "URL/?_method=DELETE"}}`, "URL", url))
+	a.deployWork(overridingWork, `driver: sqlite, database: paid.sqlite`)
+	for _, work := range overridingWork {
+		input := fmt.Sprintf(`{"work":%q}`, work)
+		for _, tool := range []string{"work", "nested", "parallel"} {
+			kittest.WantText(t, kittest.Must(a.tryCall(tool, input))(t).text, "read_only")
+		}
+		if n := received.Swap(0); n != 0 {
+			t.Errorf("%s: the partner received %d requests from read-only tools", work, n)
+		}
+		kittest.WantInvoke(t, a.API, "work", input, "{}")
+		if n := received.Swap(0); n != 1 {
+			t.Errorf("%s: the partner received %d requests from an ordinary call, want 1", work, n)
+		}
+	}
 }
 
 // A query can write through a function, which only the database can see.

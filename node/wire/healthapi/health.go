@@ -99,7 +99,7 @@ type Finding struct {
 type Affected struct {
 	Channels []string `json:"channels,omitempty" jsonschema:"at most 25"`
 	Jobs     []string `json:"jobs,omitempty" jsonschema:"at most 25"`
-	Omitted  int      `json:"omitted,omitempty" jsonschema:"number of further channels and jobs"`
+	Omitted  int      `json:"omitted,omitempty" input:"loss" jsonschema:"number of further channels and jobs"`
 }
 
 // String returns one line, such as "channels a, b; jobs c", or "" for nil.

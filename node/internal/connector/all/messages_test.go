@@ -4,10 +4,9 @@ import (
 	"context"
 	"encoding/json"
 	"log/slog"
-	"maps"
-	"os"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -24,78 +23,62 @@ import (
 	"signalbox.internal/odb"
 )
 
-// releasedMessages has, for each release and message, an example with exactly its fields. null
-// stands for any value.
-const releasedMessages = "testdata/messages.json"
+// builtMessage is a message with every field that the node can set, and with content in each.
+type builtMessage struct {
+	transport string
+	text      []byte
+	retained  string // the paths that an input type must declare
+}
 
-// partnerFormats are the body formats whose fields are all the partner's.
-var partnerFormats = []string{"json", "auto", "xml", "form", "csv", "text", "binary", "jsonl", "lines", "fixed", "xlsx", "soap", "mcp", "none"}
-
-// currentMessages returns the messages of each transport by name, with every field that the node can set.
-func currentMessages(t *testing.T) map[string]map[string][]byte {
+func builtMessages(t *testing.T) map[string]builtMessage {
 	t.Helper()
-	bodies := map[string][]byte{
-		"json": decoded(t, "json", `{"id":1,"channel":"web"}`),
-		"hl7":  decoded(t, "hl7", "MSH|^~\\&|A||||||ADT^A01|1|P|2.5||\n"),
-		"blob": filled[service.Blob](t),
-	}
 	reading, change := filled[modbus.Reading](t), filled[opcua.Change](t)
-	return map[string]map[string][]byte{
-		"http": bodies, "file": bodies, "topic": bodies, "amqp": bodies, "mqtt": bodies, "kafka": bodies,
-		"sql": bodies, "websocket": bodies, "tcp": bodies,
-		"imap":   {"mail": filled[mail.Message](t), "blob": bodies["blob"]},
-		"modbus": {"modbus": buffered(t, reading, 0), "modbus batch": buffered(t, reading, time.Millisecond)},
-		"opcua":  {"opcua": buffered(t, change, 0), "opcua batch": buffered(t, change, time.Millisecond)},
-		"alert":  {"alert": filled[alerts.Notification](t)},
+	return map[string]builtMessage{
+		"mail":         {"imap", filled[mail.Message](t), "attachments/blob/$blob attachments/damaged defects defects/blob/$blob defects/damaged headers/x"},
+		"modbus":       {"modbus", buffered(t, reading, 0), "errors errors/x quality units/x values/x"},
+		"modbus batch": {"modbus", buffered(t, reading, time.Millisecond), "readings readings/errors readings/errors/x readings/quality readings/units/x readings/values/x"},
+		"opcua":        {"opcua", buffered(t, change, 0), "error overflow quality"},
+		"opcua batch":  {"opcua", buffered(t, change, time.Millisecond), "readings readings/error readings/overflow readings/quality"},
+		"alert":        {"alert", filled[alerts.Notification](t), "affected/omitted"},
 	}
 }
 
-func TestReleasedInputTypesAcceptEveryMessage(t *testing.T) {
-	var releases map[string]map[string]any
-	text, err := os.ReadFile(releasedMessages)
-	check(t, err)
-	check(t, json.Unmarshal(text, &releases))
-	for transport, messages := range currentMessages(t) {
-		for name, message := range messages {
-			checked := false
-			for release, examples := range releases {
-				example, ok := examples[name]
-				if !ok {
-					continue
-				}
-				checked = true
-				if err := deliver(t, transport, message, exactType(example)); err != nil {
-					t.Errorf("%s: a service of %s rejects the message %q: %v\nList a new field in node/service/addedfields.go.", transport, release, name, err.Explained())
-				}
+func TestTypeCanLackAnyFieldExceptALoss(t *testing.T) {
+	for name, m := range builtMessages(t) {
+		var example any
+		check(t, json.Unmarshal(m.text, &example))
+		var paths, retained []string
+		typeWithout(example, "", "", &paths)
+		for _, path := range paths {
+			schema := typeWithout(example, "", path, new([]string))
+			if deliver(t, m.transport, m.text, schema) != nil {
+				retained = append(retained, path)
 			}
-			if !checked {
-				t.Errorf("%s lacks the message %q", releasedMessages, name)
+			if deliver(t, odb.TransportHTTP, m.text, schema) == nil {
+				t.Errorf("%s: a type without %s accepts a caller's payload with it", name, path)
 			}
+		}
+		slices.Sort(retained)
+		if got := strings.Join(retained, " "); got != m.retained {
+			t.Errorf("%s: a type must declare %s, want %s", name, got, m.retained)
 		}
 	}
 }
 
-func TestEveryTransportHasItsMessages(t *testing.T) {
-	check(t, all.Declare())
-	messages := currentMessages(t)
-	transports := []string{odb.TransportHTTP, "topic"}
+func TestTypeCanLackTheLayoutOfHL7(t *testing.T) {
+	message := decoded(t, "hl7", "MSH|^~\\&|A||||||ADT^A01|1|P|2.5||\n")
+	for declared, accepted := range map[string]bool{"segments": true, "layout": false} {
+		schema := map[string]any{"properties": map[string]any{declared: true}, "additionalProperties": false}
+		if err := deliver(t, "tcp", message, schema); (err == nil) != accepted {
+			t.Errorf("a type with only %s: got %v, want accepted=%t", declared, err, accepted)
+		}
+	}
+}
+
+func TestConnectorsDescribeTheMessagesThatTheyBuild(t *testing.T) {
 	for _, c := range all.Connectors(all.Config{}) {
-		if c.Transport() == "" {
-			continue
-		}
-		transports = append(transports, c.Transport())
-		if d := connector.DescriptorOf(c); (d.Readings || d.Input != nil) && messages[c.Transport()]["json"] != nil {
-			t.Errorf("%s builds its own messages; list them in currentMessages", c.Transport())
-		}
-	}
-	for _, transport := range slices.Concat(transports, odb.Fields(new(odb.ChannelSpec))[0].Enum) {
-		if messages[transport] == nil {
-			t.Errorf("currentMessages lacks the transport %s", transport)
-		}
-	}
-	for _, format := range payload.Formats {
-		if !slices.Contains(partnerFormats, format.Name) && messages["http"][format.Name] == nil {
-			t.Errorf("the body format %s is in neither partnerFormats nor currentMessages", format.Name)
+		if d := connector.DescriptorOf(c); (d.Readings || d.Input != nil) && len(d.Messages) == 0 {
+			t.Errorf("%s builds its own messages; describe them in Descriptor.Messages", c.Type())
 		}
 	}
 }
@@ -107,17 +90,21 @@ func check(t *testing.T, err error) {
 	}
 }
 
-// exactType returns a schema that requires the fields of an example and rejects all others.
-func exactType(example any) map[string]any {
+// typeWithout returns a strict schema with the fields of an example, except the one at the path lacking. It appends
+// the paths of all fields to paths.
+func typeWithout(example any, prefix, lacking string, paths *[]string) map[string]any {
 	switch v := example.(type) {
 	case []any:
-		return map[string]any{"type": "array", "minItems": 1, "items": exactType(v[0])}
+		return map[string]any{"type": "array", "items": typeWithout(v[0], prefix, lacking, paths)}
 	case map[string]any:
 		properties := map[string]any{}
 		for name, field := range v {
-			properties[name] = exactType(field)
+			*paths = append(*paths, prefix+name)
+			if prefix+name != lacking {
+				properties[name] = typeWithout(field, prefix+name+"/", lacking, paths)
+			}
 		}
-		return map[string]any{"type": "object", "properties": properties, "required": slices.Sorted(maps.Keys(v)), "additionalProperties": false}
+		return map[string]any{"type": "object", "properties": properties, "additionalProperties": false}
 	}
 	return map[string]any{}
 }

@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/common/progress"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/odb"
 )
 
@@ -36,8 +37,8 @@ func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link,
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		"amqp.publish": connector.Do("amqp.publish", "Publishes a message and waits for the broker's confirmation.", publish),
-		"amqp.call":    connector.Do("amqp.call", "Publishes a request and waits for its reply.", call),
+		"amqp.publish": connector.Do("amqp.publish", effect.Writes, "Publishes a message and waits for the broker's confirmation.", publish),
+		"amqp.call":    connector.Do("amqp.call", effect.Writes, "Publishes a request and waits for its reply.", call),
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/platform/glob"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 )
 
@@ -31,12 +32,12 @@ const (
 // Operations returns the operations of every connector whose links are a [System].
 func Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		opList:   connector.Do(opList, "Lists the files and folders in a folder, sorted by name.", list),
-		opStat:   connector.Do(opStat, "Returns the size and modification time of a file, or null if it does not exist.", stat),
-		opRead:   connector.Do(opRead, "Reads all or part of a file.", read),
-		opWrite:  connector.Do(opWrite, "Writes a file atomically and creates missing parent folders.", write),
-		opMove:   connector.Do(opMove, "Moves or renames a file.", move),
-		opDelete: connector.Do(opDelete, "Deletes a file or an empty folder. Returns false if it did not exist.", remove),
+		opList:   connector.Do(opList, effect.Reads|effect.Rehearsable, "Lists the files and folders in a folder, sorted by name.", list),
+		opStat:   connector.Do(opStat, effect.Reads|effect.Rehearsable, "Returns the size and modification time of a file, or null if it does not exist.", stat),
+		opRead:   connector.Do(opRead, effect.Reads|effect.Rehearsable, "Reads all or part of a file.", read),
+		opWrite:  connector.Do(opWrite, effect.Writes, "Writes a file atomically and creates missing parent folders.", write),
+		opMove:   connector.Do(opMove, effect.Writes|effect.Idempotent, "Moves or renames a file.", move),
+		opDelete: connector.Do(opDelete, effect.Writes|effect.Idempotent, "Deletes a file or an empty folder. Returns false if it did not exist.", remove),
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -29,8 +30,8 @@ func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link,
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		requestOp: connector.Do(requestOp, "Sends a request and returns the response, regardless of its status.", send),
-		soapOp:    connector.Do(soapOp, "Calls a SOAP operation. A fault is an error with details.fault.", callSOAP),
+		requestOp: connector.Do(requestOp, effect.ByRequest|effect.Rehearsable, "Sends a request and returns the response, regardless of its status.", send),
+		soapOp:    connector.Do(soapOp, effect.Writes, "Calls a SOAP operation. A fault is an error with details.fault.", callSOAP),
 	}
 }
 
@@ -51,6 +52,9 @@ func send(ctx context.Context, l *link, c *service.Call, a *arguments) (json.Raw
 	answer, err := l.do(ctx, r)
 	if err != nil {
 		return nil, err
+	}
+	if answer.Status/100 != 4 && effect.OverridesMethod(l.header, l.base.query.String()) {
+		c.NoteEffect() // the arguments do not show it
 	}
 	if unavailable(answer.Status) {
 		err = l.answeredDown(answer.Status)

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/net/http/httpguts"
 
 	"signalbox.internal/node/internal/platform/webhook"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -63,6 +64,7 @@ type plan struct {
 	body   []byte
 	stream *io.SectionReader
 	spool  *service.Blobs
+	reads  bool // its method is safe, and nothing overrides it
 	safe   bool // may be sent again although it may have arrived
 	once   bool // never more than one attempt
 
@@ -130,8 +132,10 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 		target, template := r.describe(ctx, h.base, p.method)
 		trace.SetTargetWithTemplate(ctx, target, template)
 	}
-	p.onlyFetches = readOnly(p.method) && r.Body == nil && r.Stream == nil && p.header.Get("Idempotency-Key") == ""
-	p.safe = r.Idempotent || slices.Contains([]string{"GET", "HEAD", "OPTIONS", "PUT", "DELETE"}, p.method)
+	overridden := effect.OverridesMethod(p.header, p.url.RawQuery)
+	p.reads = effect.SafeMethod(p.method) && !overridden
+	p.onlyFetches = p.reads && r.Body == nil && r.Stream == nil && p.header.Get("Idempotency-Key") == ""
+	p.safe = r.Idempotent || !overridden && slices.Contains([]string{"GET", "HEAD", "OPTIONS", "PUT", "DELETE"}, p.method)
 	p.lossIsFinal = r.InOnce && r.Retry != retryKeyed
 	if r.Retry == retryKeyed && !p.safe {
 		if p.header.Get("Idempotency-Key") == "" && p.header.Get("X-Idempotency-Key") == "" {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/netguard"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb/backoff"
@@ -28,6 +29,9 @@ func (h *link) do(ctx context.Context, r request) (response, error) {
 	if err != nil {
 		return response{}, h.fail(http.StatusInternalServerError, service.CodeArguments, err.Error(), nil)
 	}
+	if !p.reads && effect.IsReadOnly(ctx) {
+		return response{}, service.ReadOnlyError("an HTTP request with a method override")
+	}
 	if r.Timeout > 0 {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, r.Timeout)
@@ -37,7 +41,7 @@ func (h *link) do(ctx context.Context, r request) (response, error) {
 	sent := false
 	for n := 1; ; n++ {
 		now := h.tryPaced(ctx, p)
-		if now.limited && sent && !readOnly(p.method) {
+		if now.limited && sent && !p.reads {
 			break // its error would claim that nothing was sent
 		}
 		if n > 1 && now.refused {
@@ -47,7 +51,7 @@ func (h *link) do(ctx context.Context, r request) (response, error) {
 			p.spool.Release(*last.answer.Blob)
 		}
 		if sent || len(now.answer.redirects) > 0 {
-			r.noteEarlier(p.method)
+			r.noteEarlier(p)
 		}
 		last = now
 		sent = sent || last.sent && !h.throttled(last)
@@ -67,8 +71,8 @@ func (h *link) do(ctx context.Context, r request) (response, error) {
 
 // noteEarlier reports a request that preceded the last one and may have changed the remote
 // system: the last response or error says nothing about it.
-func (r request) noteEarlier(method string) {
-	if r.NoteEffect != nil && !readOnly(method) {
+func (r request) noteEarlier(p plan) {
+	if r.NoteEffect != nil && !p.reads {
 		r.NoteEffect()
 	}
 }

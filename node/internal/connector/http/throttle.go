@@ -27,7 +27,7 @@ func (h *link) tryPaced(ctx context.Context, p plan) attempt {
 			pacer.Accepted(ctx)
 			return a
 		}
-		if len(a.answer.redirects) > 0 && !readOnly(p.method) { // the first request may have been processed
+		if len(a.answer.redirects) > 0 && !p.reads { // the first request may have been processed
 			return a
 		}
 		if a.answer.Blob != nil {
@@ -46,8 +46,4 @@ func requestedPause(header http.Header) time.Duration {
 		now = time.Now()
 	}
 	return retryAfter(header.Get("Retry-After"), now)
-}
-
-func readOnly(method string) bool {
-	return method == http.MethodGet || method == http.MethodHead || method == http.MethodOptions
 }

@@ -8,6 +8,8 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/mail"
+	"signalbox.internal/node/library/effect"
+	"signalbox.internal/node/library/nodemessage"
 	"signalbox.internal/odb"
 )
 
@@ -22,13 +24,15 @@ func (Connector) Transport() string { return "imap" }
 
 // Descriptor implements [connector.Describer]. A delivery retains the original message, so that
 // a dead letter contains the attachments.
-func (Connector) Descriptor() connector.Descriptor { return connector.Descriptor{Input: mail.Input} }
+func (Connector) Descriptor() connector.Descriptor {
+	return connector.Descriptor{Input: mail.Input, Messages: []nodemessage.Message{nodemessage.Describe("imap", mail.Message{})}}
+}
 
 // Operations implements [connector.Connector]. Each one uses a session of its own.
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		fetchOp: connector.Do(fetchOp, "Returns one page of the mail in a folder, without marking it as read.", fetchPage),
-		markOp:  connector.Do(markOp, "Marks mail as read, or deletes it.", mark),
+		fetchOp: connector.Do(fetchOp, effect.Reads, "Returns one page of the mail in a folder, without marking it as read.", fetchPage),
+		markOp:  connector.Do(markOp, effect.Writes|effect.Idempotent, "Marks mail as read, or deletes it.", mark),
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/broker"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/odb"
 )
 
@@ -46,7 +47,7 @@ func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link,
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		"kafka.publish": connector.Do("kafka.publish", "Publishes a record and waits until all in-sync replicas have it.", publish),
+		"kafka.publish": connector.Do("kafka.publish", effect.Writes, "Publishes a record and waits until all in-sync replicas have it.", publish),
 	}
 }
 

@@ -11,20 +11,21 @@ import (
 	goldap "github.com/go-ldap/ldap/v3"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 )
 
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		"ldap.search":       connector.Do("ldap.search", "Returns all entries that match a filter, reading as many pages as needed.", runSearch),
-		"ldap.dirSync":      connector.Do("ldap.dirSync", "Returns one page of the changes in Active Directory since a cookie.", runDirSync),
-		"ldap.add":          connector.Do("ldap.add", "Creates an entry.", runAdd),
-		"ldap.modify":       connector.Do("ldap.modify", "Applies changes to an entry, in order and atomically.", runModify),
-		"ldap.rename":       connector.Do("ldap.rename", "Renames or moves an entry.", runRename),
-		"ldap.delete":       connector.Do("ldap.delete", "Deletes an entry that has no children. Returns false if it did not exist.", runDelete),
-		"ldap.authenticate": connector.Do("ldap.authenticate", "Checks a password. Returns the user, or null if the user is unknown or the password is wrong.", runAuthenticate),
-		"ldap.setPassword":  connector.Do("ldap.setPassword", "Sets a password with the Password Modify operation, so that the server hashes it.", runSetPassword),
+		"ldap.search":       connector.Do("ldap.search", effect.Reads|effect.Rehearsable, "Returns all entries that match a filter, reading as many pages as needed.", runSearch),
+		"ldap.dirSync":      connector.Do("ldap.dirSync", effect.Reads, "Returns one page of the changes in Active Directory since a cookie.", runDirSync),
+		"ldap.add":          connector.Do("ldap.add", effect.Writes|effect.Idempotent, "Creates an entry.", runAdd),
+		"ldap.modify":       connector.Do("ldap.modify", effect.Writes|effect.Idempotent, "Applies changes to an entry, in order and atomically.", runModify),
+		"ldap.rename":       connector.Do("ldap.rename", effect.Writes|effect.Idempotent, "Renames or moves an entry.", runRename),
+		"ldap.delete":       connector.Do("ldap.delete", effect.Writes|effect.Idempotent, "Deletes an entry that has no children. Returns false if it did not exist.", runDelete),
+		"ldap.authenticate": connector.Do("ldap.authenticate", effect.Reads, "Checks a password. Returns the user, or null if the user is unknown or the password is wrong.", runAuthenticate),
+		"ldap.setPassword":  connector.Do("ldap.setPassword", effect.Writes|effect.Idempotent, "Sets a password with the Password Modify operation, so that the server hashes it.", runSetPassword),
 	}
 }
 

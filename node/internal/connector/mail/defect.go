@@ -21,9 +21,9 @@ const (
 type Defect struct {
 	Code    string        `json:"code"`
 	Message string        `json:"message"`
-	Name    string        `json:"name"`           // of the attachment; empty for any other part
-	Damaged bool          `json:"damaged"`        // the part's content is only in Blob, and may be incomplete or still encoded
-	Blob    *service.Blob `json:"blob,omitempty"` // Parse sets only its Type
+	Name    string        `json:"name"`                 // of the attachment; empty for any other part
+	Damaged bool          `json:"damaged" input:"loss"` // the part's content is only in Blob, and may be incomplete or still encoded
+	Blob    *service.Blob `json:"blob,omitempty"`       // Parse sets only its Type
 
 	Content []byte `json:"-"` // the bytes that the rest of the message omits; nil if there are none
 }

@@ -30,18 +30,18 @@ var errTextTooLarge = fmt.Errorf("%w: its text, HTML and headers exceed", ErrToo
 
 // Message is a parsed mail. Its lists, except Defects, are never nil.
 type Message struct {
-	MessageID   string              `json:"message_id"`
+	MessageID   string              `json:"message_id" input:"key"`
 	Date        string              `json:"date"` // RFC 3339; empty if missing or invalid
-	From        Address             `json:"from"`
+	From        Address             `json:"from" input:"key"`
 	To          []Address           `json:"to"`
 	CC          []Address           `json:"cc"`
 	ReplyTo     []Address           `json:"reply_to"`
-	Subject     string              `json:"subject"`
+	Subject     string              `json:"subject" input:"key"`
 	Text        string              `json:"text"`
 	HTML        string              `json:"html"`
-	Headers     map[string][]string `json:"headers"` // decoded, by lowercase name
-	Attachments []Attachment        `json:"attachments"`
-	Defects     []Defect            `json:"defects,omitempty"` // omitted so that input schemas without it accept intact mail
+	Headers     map[string][]string `json:"headers" input:"key"` // decoded, by lowercase name
+	Attachments []Attachment        `json:"attachments" input:"key"`
+	Defects     []Defect            `json:"defects,omitempty" input:"loss"`
 }
 
 // Address is a mailbox with an optional display name.
@@ -57,8 +57,8 @@ type Attachment struct {
 	Size      int          `json:"size"`
 	Inline    bool         `json:"inline"`
 	ContentID string       `json:"content_id"`
-	Blob      service.Blob `json:"blob"`              // Parse sets only its Type, which includes the character set
-	Damaged   bool         `json:"damaged,omitempty"` // it has no Content; a defect has what remains
+	Blob      service.Blob `json:"blob"`                           // Parse sets only its Type, which includes the character set
+	Damaged   bool         `json:"damaged,omitempty" input:"loss"` // it has no Content; a defect has what remains
 
 	Content []byte `json:"-"` // may share memory with the parsed message
 }

@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/common/readings"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/odb"
 )
 
@@ -27,15 +28,15 @@ func (Connector) Descriptor() connector.Descriptor {
 	return connector.Descriptor{
 		Title: "Modbus", Settings: connectionSettings{}, Validate: validateConnection, Target: target,
 		Shared: []string{"host", "port", "allow", "timeout", "connect_timeout"},
-		Source: channelSettings{}, ValidateSource: validateChannel, Readings: true,
+		Source: channelSettings{}, ValidateSource: validateChannel, Readings: true, Messages: readings.Messages[Reading]("modbus"),
 	}
 }
 
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		readOp:  connector.Do(readOp, "Reads consecutive registers or bits in one request.", read),
-		writeOp: connector.Do(writeOp, "Writes consecutive holding registers or coils in one request, which is never repeated.", write),
+		readOp:  connector.Do(readOp, effect.Reads, "Reads consecutive registers or bits in one request.", read),
+		writeOp: connector.Do(writeOp, effect.Writes|effect.Device, "Writes consecutive holding registers or coils in one request, which is never repeated.", write),
 	}
 }
 

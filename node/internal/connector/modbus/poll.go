@@ -45,11 +45,11 @@ type poller struct {
 
 // Reading is the input of the channel's service.
 type Reading struct {
-	Time    time.Time         `json:"time"`
-	Quality string            `json:"quality"`
-	Values  map[string]any    `json:"values"`
+	Time    time.Time         `json:"time" input:"key"`
+	Quality string            `json:"quality" input:"key,loss=good"`
+	Values  map[string]any    `json:"values" input:"key"`
 	Units   map[string]string `json:"units,omitempty"`
-	Errors  map[string]string `json:"errors,omitempty"`
+	Errors  map[string]string `json:"errors,omitempty" input:"loss"`
 }
 
 // pollResult is a reading and its failures. A no-value marker is no failure, because the device has responded.

@@ -15,6 +15,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/common/progress"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/odb"
 )
 
@@ -40,7 +41,7 @@ func (Connector) Transport() string { return "mqtt" }
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		publishOp: connector.Do(publishOp, "Publishes a message. With QoS 1 or 2, it returns when the broker has confirmed it.", publish),
+		publishOp: connector.Do(publishOp, effect.Writes, "Publishes a message. With QoS 1 or 2, it returns when the broker has confirmed it.", publish),
 	}
 }
 

@@ -14,10 +14,10 @@ import (
 
 // Change is the input of the channel's service.
 type Change struct {
-	Name string `json:"name"`
+	Name string `json:"name" input:"key"`
 	reading
 	Unit     string    `json:"unit,omitempty"`
-	Overflow bool      `json:"overflow,omitempty"`
+	Overflow bool      `json:"overflow,omitempty" input:"loss"`
 	Received time.Time `json:"received,omitzero"` // set if Time is implausible, or may precede that of the last reading
 }
 

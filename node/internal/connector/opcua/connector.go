@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/common/readings"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/odb"
 )
 
@@ -37,15 +38,15 @@ func (Connector) Descriptor() connector.Descriptor {
 	return connector.Descriptor{
 		Title: "OPC UA", Settings: connectionSettings{}, Validate: validateConnection,
 		Shared: []string{"host", "port", "username", "password", "allow", "timeout", "connect_timeout"},
-		Source: channelSettings{}, ValidateSource: validateChannel, Readings: true,
+		Source: channelSettings{}, ValidateSource: validateChannel, Readings: true, Messages: readings.Messages[Change]("opcua"),
 	}
 }
 
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		readOp:  connector.Do(readOp, "Reads the values of variables, each with its time and quality.", read),
-		writeOp: connector.Do(writeOp, "Writes the value of a variable. The request is never repeated.", write),
+		readOp:  connector.Do(readOp, effect.Reads, "Reads the values of variables, each with its time and quality.", read),
+		writeOp: connector.Do(writeOp, effect.Writes|effect.Device, "Writes the value of a variable. The request is never repeated.", write),
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 )
 
@@ -13,7 +14,7 @@ type Renewing struct{ Connector }
 
 func (r Renewing) Operations() map[string]connector.Operation {
 	operations := r.Connector.Operations()
-	operations["opcua.renew"] = connector.Do("opcua.renew", "", func(ctx context.Context, l *link, _ *service.Call, a *readArgs) (tokens []uint32, err error) {
+	operations["opcua.renew"] = connector.Do("opcua.renew", effect.Reads, "", func(ctx context.Context, l *link, _ *service.Call, a *readArgs) (tokens []uint32, err error) {
 		_, err = l.once(ctx, func(s *session) (err error) {
 			for i := 0; i < 2 && err == nil; i++ {
 				s.channel.renewAt = time.Time{}

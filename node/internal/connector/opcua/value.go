@@ -27,12 +27,12 @@ const (
 type largeInteger string
 
 type reading struct {
-	Node    string    `json:"node" help:"The node ID, as it was requested."`
-	Value   any       `json:"value" help:"The value; null if the quality is bad."`
-	Quality string    `json:"quality" enum:"good,uncertain,bad" help:"Whether the value is usable."`
-	Status  string    `json:"status" help:"Name of the status code, such as Good or BadNodeIdUnknown."`
-	Time    time.Time `json:"time" help:"The source's timestamp; otherwise the server's, or the time of arrival."`
-	Error   string    `json:"error,omitempty" help:"Why the quality is bad, if the status does not come from the server."`
+	Node    string    `json:"node" input:"key" help:"The node ID, as it was requested."`
+	Value   any       `json:"value" input:"key" help:"The value; null if the quality is bad."`
+	Quality string    `json:"quality" input:"key,loss=good" enum:"good,uncertain,bad" help:"Whether the value is usable."`
+	Status  string    `json:"status" input:"key" help:"Name of the status code, such as Good or BadNodeIdUnknown."`
+	Time    time.Time `json:"time" input:"key" help:"The source's timestamp; otherwise the server's, or the time of arrival."`
+	Error   string    `json:"error,omitempty" input:"loss" help:"Why the quality is bad, if the status does not come from the server."`
 }
 
 func qualityOf(status ua.StatusCode) string {

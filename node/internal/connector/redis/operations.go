@@ -15,6 +15,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/common/progress"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
 )
@@ -25,8 +26,8 @@ const maxPipeline = 10_000
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		"redis.command":  connector.Do("redis.command", "Runs one command and returns its reply.", runCommand),
-		"redis.pipeline": connector.Do("redis.pipeline", "Sends several commands in one round trip and returns their replies.", runPipeline),
+		"redis.command":  connector.Do("redis.command", effect.ByCommand, "Runs one command and returns its reply.", runCommand),
+		"redis.pipeline": connector.Do("redis.pipeline", effect.ByCommand, "Sends several commands in one round trip and returns their replies.", runPipeline),
 	}
 }
 

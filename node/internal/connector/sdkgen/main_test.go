@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/all"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -62,7 +63,7 @@ type listed struct {
 }
 
 func op[A connector.Arguments, R any]() connector.Operation {
-	return connector.Do("queue.x", "Does it.", func(context.Context, connector.Link, *service.Call, *A) (r R, err error) { return r, nil })
+	return connector.Do("queue.x", effect.Writes, "Does it.", func(context.Context, connector.Link, *service.Call, *A) (r R, err error) { return r, nil })
 }
 
 func TestGenerate(t *testing.T) {

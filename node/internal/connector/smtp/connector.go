@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/odb"
 )
 
@@ -31,7 +32,7 @@ func (Connector) Transport() string { return "" }
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		sendOp: connector.Do(sendOp, "Sends a mail, and returns when the server has accepted it.", send),
+		sendOp: connector.Do(sendOp, effect.Writes, "Sends a mail, and returns when the server has accepted it.", send),
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
 )
@@ -32,19 +33,19 @@ const (
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		opQuery:       connector.Do(opQuery, "Runs a statement and returns its rows.", runQuery),
-		opOne:         connector.Do(opOne, "Runs a statement and returns its single row, or null.", runOne),
-		opExec:        connector.Do(opExec, "Runs a statement and returns what it changed.", runExec),
-		opTransaction: connector.Do(opTransaction, "Runs statements atomically in one transaction.", runTransaction),
-		opExecMany:    connector.Do(opExecMany, "Runs a statement once for each set of parameters, atomically.", runExecMany),
-		opRun:         connector.Do(opRun, "Runs any statement and returns positional rows and what it changed.", runAny),
-		opBegin:       connector.Do(opBegin, "Starts a transaction and returns its ID.", runBegin),
-		opCommit:      connector.Do(opCommit, "Commits a transaction.", runCommit),
-		opRollback:    passive(connector.Do(opRollback, "Rolls back a transaction if it is still open.", runRollback)),
-		opOpen:        connector.Do(opOpen, "Runs a query and returns its first batch of rows and a cursor for the rest.", runOpen),
-		opFetch:       passive(connector.Do(opFetch, "Returns the next batch of a cursor.", runFetch)),
-		opClose:       passive(connector.Do(opClose, "Closes a cursor if it is still open.", runClose)),
-		opDialect:     passive(connector.Do(opDialect, "Returns the connection's SQL dialect.", runDialect)),
+		opQuery:       connector.Do(opQuery, effect.ByStatement|effect.Rehearsable|effect.Confined, "Runs a statement and returns its rows.", runQuery),
+		opOne:         connector.Do(opOne, effect.ByStatement|effect.Rehearsable|effect.Confined, "Runs a statement and returns its single row, or null.", runOne),
+		opExec:        connector.Do(opExec, effect.ByStatement|effect.Confined, "Runs a statement and returns what it changed.", runExec),
+		opTransaction: connector.Do(opTransaction, effect.ByStatement, "Runs statements atomically in one transaction.", runTransaction),
+		opExecMany:    connector.Do(opExecMany, effect.ByStatement, "Runs a statement once for each set of parameters, atomically.", runExecMany),
+		opRun:         connector.Do(opRun, effect.ByStatement|effect.Confined, "Runs any statement and returns positional rows and what it changed.", runAny),
+		opBegin:       connector.Do(opBegin, effect.Reads, "Starts a transaction and returns its ID.", runBegin),
+		opCommit:      connector.Do(opCommit, effect.Writes|effect.Confined, "Commits a transaction.", runCommit),
+		opRollback:    passive(connector.Do(opRollback, effect.Reads|effect.Cleanup, "Rolls back a transaction if it is still open.", runRollback)),
+		opOpen:        connector.Do(opOpen, effect.ByStatement|effect.Rehearsable|effect.Confined, "Runs a query and returns its first batch of rows and a cursor for the rest.", runOpen),
+		opFetch:       passive(connector.Do(opFetch, effect.Reads, "Returns the next batch of a cursor.", runFetch)),
+		opClose:       passive(connector.Do(opClose, effect.Reads|effect.Cleanup, "Closes a cursor if it is still open.", runClose)),
+		opDialect:     passive(connector.Do(opDialect, effect.Reads|effect.Rehearsable, "Returns the connection's SQL dialect.", runDialect)),
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/trace"
 )
 
@@ -60,9 +61,9 @@ func (Connector) Descriptor() connector.Descriptor {
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		sendOp:    connector.Do(sendOp, "Sends one frame and expects no reply, so success does not prove that it arrived.", send),
-		requestOp: connector.Do(requestOp, "Sends one frame and returns the next frame from the server.", request),
-		hl7Op:     connector.Do(hl7Op, "Sends an HL7 v2 message and waits for its acknowledgement. A negative one is an error.", sendHL7),
+		sendOp:    connector.Do(sendOp, effect.Writes, "Sends one frame and expects no reply, so success does not prove that it arrived.", send),
+		requestOp: connector.Do(requestOp, effect.Writes, "Sends one frame and returns the next frame from the server.", request),
+		hl7Op:     connector.Do(hl7Op, effect.Writes, "Sends an HL7 v2 message and waits for its acknowledgement. A negative one is an error.", sendHL7),
 	}
 }
 

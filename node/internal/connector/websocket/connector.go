@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/odb"
 )
 
@@ -23,8 +24,8 @@ func (Connector) Transport() string { return "websocket" }
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
 	return map[string]connector.Operation{
-		sendOp:    connector.Do(sendOp, "Sends a message and returns when the server has read it.", send),
-		requestOp: connector.Do(requestOp, "Sends a message and returns the server's response.", request),
+		sendOp:    connector.Do(sendOp, effect.Writes, "Sends a message and returns when the server has read it.", send),
+		requestOp: connector.Do(requestOp, effect.Writes, "Sends a message and returns the server's response.", request),
 	}
 }
 

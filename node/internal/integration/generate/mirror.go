@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/payload/sqleffect"
+	"signalbox.internal/node/library/sqleffect"
 )
 
 // checkMirror reports the settings with which a mirror could remove rows although its input is not complete.

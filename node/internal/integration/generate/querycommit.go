@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/payload/sqleffect"
+	"signalbox.internal/node/library/sqleffect"
 )
 
 // The SDK decides in querycommit.ts what is committed after delivery. This file only warns of the locks that result.

@@ -22,17 +22,17 @@ const (
 
 // Notification is the body of a JSON webhook and the input of a notifier service.
 type Notification struct {
-	Status     string    `json:"status"`
-	Incident   string    `json:"incident"`
-	Cluster    string    `json:"cluster"`
-	Rule       string    `json:"rule"`
-	Condition  string    `json:"condition"`
-	Object     string    `json:"object"`
-	Severity   string    `json:"severity"`
-	Message    string    `json:"message"`
+	Status     string    `json:"status" input:"key"`
+	Incident   string    `json:"incident" input:"key"`
+	Cluster    string    `json:"cluster" input:"key"`
+	Rule       string    `json:"rule" input:"key"`
+	Condition  string    `json:"condition" input:"key"`
+	Object     string    `json:"object" input:"key"`
+	Severity   string    `json:"severity" input:"key"`
+	Message    string    `json:"message" input:"key"`
 	Detail     string    `json:"detail,omitempty"`
 	Value      float64   `json:"value,omitempty"`
-	Since      time.Time `json:"since"`
+	Since      time.Time `json:"since" input:"key"`
 	ResolvedAt time.Time `json:"resolved_at,omitzero"`
 
 	Affected *healthapi.Affected `json:"affected,omitempty"`

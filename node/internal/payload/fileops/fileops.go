@@ -12,9 +12,18 @@ import (
 	"net/http"
 
 	"signalbox.internal/node/internal/payload/recordops"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/library/fault"
 	"signalbox.internal/node/service"
 )
+
+// Effects declares what the operations on files and records do.
+var Effects = effect.Declarations{
+	"xlsx":    effect.Computes | effect.InCluster,
+	"zip":     effect.Computes | effect.InCluster,
+	"eml":     effect.Computes | effect.InCluster,
+	"records": effect.Computes | effect.InCluster,
+}
 
 // Operations returns the operations for [service.NewHost], with those of [recordops]. They use only the blobs of a
 // call. tempDir holds large string tables; empty selects the system's directory.

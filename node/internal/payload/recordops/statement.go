@@ -4,7 +4,7 @@ import (
 	"context"
 	"encoding/json"
 
-	"signalbox.internal/node/internal/payload/sqleffect"
+	"signalbox.internal/node/library/sqleffect"
 	"signalbox.internal/node/service"
 )
 

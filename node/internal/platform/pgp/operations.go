@@ -10,6 +10,7 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 )
 
@@ -32,6 +33,14 @@ type operations struct {
 	read     func(context.Context, io.Writer, *io.SectionReader, Policy) (*Signer, error)
 	write    func(context.Context, io.Writer, io.Reader, Output) error
 	detached func(context.Context, io.Reader, *io.SectionReader, []Keys, time.Time) (*Signer, error)
+}
+
+// Effects declares what the operations of PGP do.
+var Effects = effect.Declarations{
+	"pgp.encrypt": effect.Reads | effect.InCluster,
+	"pgp.verify":  effect.Reads | effect.InCluster,
+	"pgp.decrypt": effect.Reads | effect.InCluster | effect.Secret,
+	"pgp.sign":    effect.Reads | effect.InCluster | effect.Secret,
 }
 
 // Operations returns the operations for [service.NewHost]. They change no other system.

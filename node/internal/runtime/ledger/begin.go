@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/internal/runtime/tablecheck"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
@@ -103,6 +104,11 @@ type begun struct {
 
 	Background bool `json:"background"`
 	Upgrading  bool `json:"upgrading,omitempty"`
+}
+
+// Effects declares what the operations of integrations do.
+var Effects = effect.Declarations{
+	"integration": effect.Writes | effect.InCluster,
 }
 
 // Operations returns the operations that the TypeScript module @signalbox/sdk/integration calls.

@@ -4,21 +4,22 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/json"
-	"slices"
 	"strings"
 
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
 // Observe notes the result of an operation on stored state or a connection. An attempt that has seen the
-// same results as an earlier one is at the same place in its service.
+// same results as an earlier one is at the same place in its service. The digest is stored, so its formula
+// must not change. It does not depend on whether an operation reads or writes.
 func (t *Tracker) Observe(op string, args []byte, result any) {
 	if t == nil || !t.store.hasDevices.Load() {
 		return
 	}
-	if op == "modbus.write" || op == "opcua.write" || op == "sql.begin" {
+	if effect.Of(op).Is(effect.Device) || op == "sql.begin" {
 		return
 	}
 	if _, verb, _ := strings.Cut(op, "."); verb == "write" || verb == "send" || verb == "publish" {
@@ -39,7 +40,7 @@ func (t *Tracker) Observe(op string, args []byte, result any) {
 	} else {
 		sum.Write(text)
 	}
-	changes := changesState(op, args, text)
+	changes := service.TakesEffect(op, args, text)
 	t.update(func() {
 		journals := t.running
 		if len(journals) != 1 {
@@ -51,14 +52,6 @@ func (t *Tracker) Observe(op string, args []byte, result any) {
 			j.progressed = j.progressed || changes && j.position > 0
 		}
 	})
-}
-
-func changesState(op string, args, result []byte) bool {
-	group, verb, _ := strings.Cut(op, ".")
-	if group == "http" || group == "sql" {
-		return verb == "commit" || service.MayHaveEffect(op, args, result, nil)
-	}
-	return !slices.Contains([]string{"get", "list", "read", "stat", "browse"}, verb)
 }
 
 // markStable notes on a held write that its attempt has made no progress.

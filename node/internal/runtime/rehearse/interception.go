@@ -5,10 +5,9 @@ import (
 	"encoding/json"
 	"maps"
 	"net/http"
-	"regexp"
-	"strings"
 
 	"signalbox.internal/node/internal/runtime/state"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
@@ -24,8 +23,8 @@ type request struct {
 	args      json.RawMessage
 }
 
-// rehearsalOperations returns the operations of one version. Each that is not listed as harmless is a write, so
-// a new operation cannot have an effect.
+// rehearsalOperations returns the operations of one version. An undeclared one counts as a write, so
+// it cannot have an effect.
 func rehearsalOperations(snap *odb.Snapshot, reads *responses) map[string]service.Operation {
 	chosen := map[string]interceptor{}
 	for name := range reads.external {
@@ -73,19 +72,30 @@ func checkConnection(active, snap *odb.Snapshot, args json.RawMessage) error {
 
 // intercepted returns the replacement of an external operation.
 func intercepted(name string, read interceptor) interceptor {
-	switch name {
-	case "http.request":
+	if simulation := simulated(name); simulation != nil {
+		return simulation
+	}
+	switch does := effect.Of(name); {
+	case does.Is(effect.Secret):
+		return skipping(rehearsalapi.ReasonSecret)
+	case does.Is(effect.Rehearsable) && does.Is(effect.ByStatement):
+		return querying(read)
+	case does.Is(effect.Rehearsable):
 		return func(ctx context.Context, o *observedCall, r request) (any, error) {
-			if isWritingRequest(r.args) {
+			if does.Writes(r.args) {
 				return firstWrite(ctx, o, r)
 			}
 			return read(ctx, o, r)
 		}
-	case "sql.query", "sql.one", "sql.open":
-		return querying(read)
-	case "sql.dialect", "outgoing.describe", "file.list", "file.stat", "file.read", "ldap.search",
-		"cache.get", "kv.get", "kv.keys", "kv.ttl", "kv.range", "kv.length", "kv.field", "kv.fields":
-		return read
+	case does.Is(effect.Reads):
+		return skipping(rehearsalapi.ReasonOperation) // stopping there would compare nothing
+	}
+	return firstWrite
+}
+
+// simulated returns the replacement of an operation that belongs to a cursor, transaction, claim or run, or nil.
+func simulated(name string) interceptor {
+	switch name {
 	case "sql.fetch":
 		return fetchRows
 	case "sql.close":
@@ -106,12 +116,8 @@ func intercepted(name string, read interceptor) interceptor {
 		return skipping(rehearsalapi.ReasonReadFailed)
 	case "workflow.start", "workflow.read":
 		return skipping(rehearsalapi.ReasonWorkflow)
-	case "secret.get", "secret.hmac", "secret.verify", "pgp.sign", "pgp.decrypt":
-		return skipping(rehearsalapi.ReasonSecret)
-	case "outgoing.ping", "imap.fetch", "ldap.authenticate", "ldap.dirSync", "modbus.read", "opcua.read", "pgp.encrypt", "pgp.verify":
-		return skipping(rehearsalapi.ReasonOperation) // they are not writes, so stopping there would compare nothing
 	}
-	return firstWrite
+	return nil
 }
 
 func firstWrite(_ context.Context, o *observedCall, r request) (any, error) {
@@ -145,17 +151,3 @@ func skipping(reason string) interceptor {
 		return nil, o.skip(reason, detail)
 	}
 }
-
-func isWritingRequest(args json.RawMessage) bool {
-	var in struct{ Headers map[string]json.RawMessage }
-	_ = json.Unmarshal(args, &in) // MayHaveEffect is true for invalid arguments
-	for name := range in.Headers {
-		if methodOverride.MatchString(strings.TrimSpace(name)) {
-			return true
-		}
-	}
-	return service.MayHaveEffect("http.request", args, nil, nil)
-}
-
-// methodOverride matches the headers with which some servers treat a GET request as another method.
-var methodOverride = regexp.MustCompile(`(?i)^x-(http-)?method(-override)?$`)

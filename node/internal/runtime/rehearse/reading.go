@@ -6,16 +6,14 @@ import (
 	"encoding/json"
 	"maps"
 	"net/http"
-	"regexp"
 	"strconv"
 	"strings"
 	"sync"
 
+	"signalbox.internal/node/library/effect"
+	"signalbox.internal/node/library/sqleffect"
 	"signalbox.internal/node/service"
 )
-
-// queryStart finds the first word of a query. Other statements can commit implicitly, so a rollback may not undo them.
-var queryStart = regexp.MustCompile(`(?i)^(?:[\s(]|--[^\n]*\n|/\*(?:[^*]|\*+[^*/])*\*+/)*(select|with|values|table)\b`)
 
 // reader lets a preview send GET requests, and run queries in transactions that are rolled back when its call ends.
 type reader struct {
@@ -26,13 +24,13 @@ type reader struct {
 	transactions map[string]string // by connection
 }
 
-// readingOperations is like readOnlyOperations, but also permits reading from connections.
+// readingOperations returns the operations of a preview. It can send only the reads that [reader] confines.
 func (r *Runner) readingOperations(onRead func(connection string), columnTypes bool) map[string]service.Operation {
 	in := &reader{external: map[string]service.Operation{}, onRead: onRead, transactions: map[string]string{}}
 	for _, group := range r.cfg.External {
 		maps.Copy(in.external, group)
 	}
-	all := r.readOnlyOperations()
+	all := new(recorder).guard(r.cfg.External)
 	all["http.request"] = in.get
 	for _, name := range []string{"sql.fetch", "sql.close", "sql.dialect"} {
 		all[name] = in.external[name]
@@ -78,15 +76,22 @@ func (r *reader) get(ctx context.Context, c *service.Call, args json.RawMessage)
 	var request struct{ Connection, Method string }
 	var fields map[string]json.RawMessage
 	err := cmp.Or(json.Unmarshal(args, &request), json.Unmarshal(args, &fields))
+	notGet := service.Errorf(http.StatusInternalServerError, service.CodeOperation, "a preview sends only GET requests without a method override")
 	if err != nil || fields == nil || cmp.Or(request.Method, http.MethodGet) != http.MethodGet {
-		return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation, "a preview sends only GET requests")
+		return nil, notGet
+	}
+	fields["method"] = json.RawMessage(`"GET"`) // with a body, the default is POST
+	if effect.Of("http.request").Writes(encode(fields)) {
+		return nil, notGet
 	}
 	r.mu.Lock()
 	r.onRead(request.Connection)
 	r.mu.Unlock()
-	fields["method"] = json.RawMessage(`"GET"`) // with a body, the default is POST
 	var response json.RawMessage
-	err = r.call(ctx, c, "http.request", fields, &response)
+	err = r.call(effect.WithReadOnly(ctx), c, "http.request", fields, &response)
+	if err != nil && service.AsError(err).Code == service.CodeReadOnly {
+		return nil, notGet
+	}
 	return response, err
 }
 
@@ -94,12 +99,12 @@ func (r *reader) query(ctx context.Context, c *service.Call, operation string, a
 	var query struct{ Connection, SQL string }
 	var fields map[string]json.RawMessage
 	err := cmp.Or(json.Unmarshal(args, &query), json.Unmarshal(args, &fields))
-	start := queryStart.FindStringSubmatch(query.SQL)
-	if err != nil || start == nil {
+	keyword := sqleffect.QueryKeyword(query.SQL)
+	if err != nil || keyword == "" { // other statements can commit implicitly, so a rollback may not undo them
 		return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation,
 			"a preview runs only queries that start with SELECT or WITH, because it must not change data; paste example rows as JSON instead")
 	}
-	id, err := r.transaction(ctx, c, query.Connection, start[1])
+	id, err := r.transaction(ctx, c, query.Connection, keyword)
 	if err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ func TestPreviewPermitsOnlyReading(t *testing.T) {
 	for _, c := range []struct{ operation, args, want string }{
 		{"http.request", `{"json":1}`, `{"json":1,"method":"GET"}`},
 		{"http.request", `{"method":"POST"}`, ""},
+		{"http.request", `{"headers":{"X-HTTP-Method":"DELETE"}}`, ""},
 		{"http.request", `null`, ""},
 		{"sql.query", `{"sql":"-- select\nDROP TABLE t"}`, ""},
 		{"sql.exec", `{"sql":"SELECT 1"}`, ""},

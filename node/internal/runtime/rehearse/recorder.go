@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/node/wire/messageapi"
@@ -36,14 +37,14 @@ type recorder struct {
 	origin     string // the service that contains fault.Place
 }
 
-// guard returns the operations of all groups, recorded and, unless the trial is live, blocked.
-// Operations on workflows are always blocked.
+// guard returns the operations of all groups, recorded. Unless the trial is live, it blocks all but
+// those that compute. Operations on workflows are always blocked.
 func (r *recorder) guard(groups []map[string]service.Operation) map[string]service.Operation {
 	all := map[string]service.Operation{}
 	for _, group := range groups {
 		for name, op := range group {
 			all[name] = func(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
-				if !r.live && name != "variable.get" && !strings.HasPrefix(name, "secret.") { // these affect nothing, and secrets are denied anyway
+				if !r.live && !effect.Of(name).Is(effect.Computes) { // [New] withholds the secrets
 					r.record(name, args, trialapi.TrialBlocked)
 					return nil, service.Errorf(http.StatusInternalServerError, service.CodeOperation, "%s is blocked in a trial without real connections", name)
 				}

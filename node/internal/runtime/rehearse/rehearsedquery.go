@@ -6,10 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"net/http"
-	"regexp"
 	"strconv"
 	"strings"
 
+	"signalbox.internal/node/library/sqleffect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/rehearsalapi"
 )
@@ -17,14 +17,7 @@ import (
 // defaultBatch is the number of rows that a cursor returns at a time, unless the code sets another.
 const defaultBatch = 1000
 
-var (
-	sqlQuoted = regexp.MustCompile("'[^'\\\\]*'|\"[^\"\\\\]*\"|`[^`]*`|--[^\n]*")
-	// sqlWriting matches what makes a query write, lock rows, advance a sequence or continue with another statement.
-	sqlWriting = regexp.MustCompile(`(?i)\b(insert|update|delete|merge|into|commit|exec|execute|nextval|setval|next\s+value|` +
-		`for\s+(key\s+)?share|get_lock|pg_(try_)?advisory\w+)\b|;\s*\S`)
-
-	errTooManyRows = errors.New("the rows exceed the limit")
-)
+var errTooManyRows = errors.New("the rows exceed the limit")
 
 // querying treats a statement that is not only a query as the first write. It serves cursors from the retained rows.
 func querying(read interceptor) interceptor {
@@ -33,7 +26,7 @@ func querying(read interceptor) interceptor {
 			SQL  string
 			Size int
 		}
-		if json.Unmarshal(r.args, &in) != nil || !queryStart.MatchString(in.SQL) || sqlWriting.MatchString(sqlQuoted.ReplaceAllString(in.SQL, " ")) {
+		if json.Unmarshal(r.args, &in) != nil || sqleffect.TextChanges(in.SQL) {
 			return firstWrite(ctx, o, r)
 		}
 		r.args = without(r.args, "transaction", "size")

@@ -61,25 +61,13 @@ func (r *Runner) Preview(ctx context.Context, channel *odb.ChannelSpec, name str
 	if out.Error != "" {
 		return out, nil
 	}
-	host, err := service.NewHost(r.cfg.Local, r.readOnlyOperations())
+	host, err := service.NewHost(r.cfg.Local, new(recorder).guard(r.cfg.External))
 	if err != nil {
 		return SampleResult{}, fmt.Errorf("prepare preview: %w", err)
 	}
 	invoker := service.NewInvoker(service.Config{Registry: services, Host: host, Log: slog.New(slog.DiscardHandler), Timeout: r.cfg.Timeout, Spool: r.cfg.Spool})
 	reply, err := invoker.Invoke(ctx, &service.Call{Service: channel.Service, Channel: "admin", Input: []byte(out.Output)})
 	return withOutput(out, reply, err), nil
-}
-
-// readOnlyOperations blocks every external operation except those that read definitions.
-func (r *Runner) readOnlyOperations() map[string]service.Operation {
-	const translate = "dictionary.translate"
-	all := (&recorder{}).guard(r.cfg.External)
-	for _, group := range r.cfg.External {
-		if op, ok := group[translate]; ok {
-			all[translate] = op
-		}
-	}
-	return all
 }
 
 // withOutput sets either the output or the error.

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"net/http"
 
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 )
 
@@ -23,6 +24,11 @@ type Lookup func(c *service.Call, name string, reveal bool) (string, error)
 // a trial's results are not masked.
 func Withhold(_ *service.Call, name string, _ bool) (string, error) {
 	return "", service.Errorf(http.StatusInternalServerError, CodeDenied, "the secret %.100q is not available in a trial; deploy the package, or use a fake in a test", name)
+}
+
+// Effects declares what the operations on secrets do.
+var Effects = effect.Declarations{
+	"secret": effect.Computes | effect.InCluster | effect.Secret,
 }
 
 // Operations returns the operations secret.*.

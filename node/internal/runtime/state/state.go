@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/storage/kv"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -85,6 +86,27 @@ func (s *State) Describe(to chan<- *prometheus.Desc) { describeCaches(to) }
 
 // Collect implements prometheus.Collector.
 func (s *State) Collect(to chan<- prometheus.Metric) { s.collect(to) }
+
+// Effects declares what the operations on shared state do.
+var Effects = effect.Declarations{
+	"kv":                   effect.Writes | effect.InCluster,
+	"cache":                effect.Writes | effect.InCluster,
+	"lock":                 effect.Writes | effect.InCluster,
+	"once":                 effect.Writes | effect.InCluster,
+	"kv.get":               effect.Reads | effect.InCluster | effect.Rehearsable,
+	"kv.keys":              effect.Reads | effect.InCluster | effect.Rehearsable,
+	"kv.ttl":               effect.Reads | effect.InCluster | effect.Rehearsable,
+	"kv.range":             effect.Reads | effect.InCluster | effect.Rehearsable,
+	"kv.length":            effect.Reads | effect.InCluster | effect.Rehearsable,
+	"kv.field":             effect.Reads | effect.InCluster | effect.Rehearsable,
+	"kv.fields":            effect.Reads | effect.InCluster | effect.Rehearsable,
+	"cache.get":            effect.Reads | effect.InCluster | effect.Rehearsable,
+	"cache.set":            effect.Transient | effect.InCluster,
+	"cache.begin":          effect.Transient | effect.InCluster,
+	"cache.made":           effect.Transient | effect.InCluster,
+	"dictionary.translate": effect.Computes | effect.InCluster,
+	"variable.get":         effect.Computes | effect.InCluster,
+}
 
 // Operations are those that services have.
 func (s *State) Operations() map[string]service.Operation {

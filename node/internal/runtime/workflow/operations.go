@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/node/wire/workflowapi"
@@ -27,6 +28,14 @@ const (
 	codeFinished = "workflow.finished"
 	codeConflict = "workflow.conflict"
 )
+
+// Effects declares what the operations on workflows do.
+var Effects = effect.Declarations{
+	"workflow.start":   effect.Writes,
+	"workflow.signal":  effect.Writes,
+	"workflow.read":    effect.Reads | effect.InCluster,
+	"workflow.history": effect.Computes | effect.InCluster,
+}
 
 // Operations returns the host operations that start, signal and read runs.
 func (m *Runner) Operations() map[string]service.Operation {

@@ -20,6 +20,8 @@ type callContext struct {
 	Job    *service.Job      `json:"job,omitempty"`
 	Meta   map[string]any    `json:"meta,omitempty"`
 	Time   time.Time         `json:"time,omitzero"` // when the node received the message from its source
+
+	External bool `json:"external,omitempty"` // see [service.Call.External]
 }
 
 // minContextLimit is the size in bytes that a stored [callContext] may always have. A larger max_content
@@ -39,7 +41,7 @@ func isCredentialHeader(header string, _ []string) bool {
 // captureContext stores the [callContext] of c in r, or flags in r.summary why it cannot be stored. The size
 // limit in bytes is maxContent or [minContextLimit], whichever is larger.
 func (r *record) captureContext(c *service.Call, maxContent int64) {
-	cx := callContext{Job: c.Job}
+	cx := callContext{Job: c.Job, External: c.External}
 	if c.User != nil {
 		cx.Claims = c.User.Claims
 	}

@@ -17,7 +17,7 @@ const correlationIDHeader = "X-Correlation-Id"
 // the correlation ID cid.
 func rebuildCall(r *record, callCtx callContext, cid string) *service.Call {
 	s := &r.summary
-	c := &service.Call{CID: cid, Service: s.Service, Channel: s.Transport, HTTP: callCtx.HTTP, Identity: s.Request}
+	c := &service.Call{CID: cid, Service: s.Service, Channel: s.Transport, HTTP: callCtx.HTTP, Identity: s.Request, External: callCtx.External}
 	if s.Security != "" || s.User != "" {
 		c.User = &service.User{Security: s.Security, Name: s.User, Claims: callCtx.Claims}
 	}

@@ -3,11 +3,11 @@ package outgoing
 import (
 	"encoding/json"
 	"net/http"
-	"strings"
 
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 )
 
@@ -27,25 +27,13 @@ func isResponseLost(call *service.Call, op string, args json.RawMessage, e *serv
 
 // isUnsafeToRepeat reports whether an operation can have a second effect. Device writes have their own records.
 func isUnsafeToRepeat(op string, args json.RawMessage) bool {
-	switch group, verb, _ := strings.Cut(op, "."); group {
-	case "http", "soap":
-		var request struct {
-			Method     string
-			Idempotent bool
-		}
-		if json.Unmarshal(args, &request) != nil {
-			return true
-		}
-		if request.Idempotent || request.Method == http.MethodPut || request.Method == http.MethodDelete {
-			return false
-		}
-		return service.MayHaveEffect(op, args, nil, nil)
-	case "sql":
-		return verb == "commit" || service.MayHaveEffect(op, args, nil, nil)
-	case "file":
-		return verb == "write" // the recipient may have collected the file
-	case "amqp", "kafka", "mqtt", "redis", "tcp", "websocket":
-		return true
+	var request struct {
+		Method     string
+		Idempotent bool
 	}
-	return false
+	_ = json.Unmarshal(args, &request) // only HTTP and SOAP have these arguments
+	if request.Idempotent || request.Method == http.MethodPut || request.Method == http.MethodDelete {
+		return false
+	}
+	return !effect.Of(op).Is(effect.Idempotent|effect.Device) && service.TakesEffect(op, args, nil)
 }

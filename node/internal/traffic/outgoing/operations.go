@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/traffic/throttle"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 )
@@ -43,6 +44,12 @@ func mergeOperations(connectors []connector.Connector) (map[string]*operation, e
 		}
 	}
 	return all, nil
+}
+
+// Effects declares what the operations that belong to no connector do.
+var Effects = effect.Declarations{
+	"outgoing.ping":     effect.Reads,
+	"outgoing.describe": effect.Reads | effect.InCluster | effect.Rehearsable,
 }
 
 // Operations returns, by name, the operations that services can call on connections: those of all connectors,

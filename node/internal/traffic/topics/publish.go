@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/node/wire/topicapi"
@@ -24,6 +25,11 @@ const (
 	// asyncChannelTopicPrefix prefixes the internal topic of an asynchronous HTTP channel. Users' topic names cannot contain a slash.
 	asyncChannelTopicPrefix = "channel/"
 )
+
+// Effects declares what the operations on topics do.
+var Effects = effect.Declarations{
+	"topic.publish": effect.Writes,
+}
 
 // Operations returns the host operation that services invoke as ctx.publish.
 func (m *Manager) Operations() map[string]service.Operation {

@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/platform/safename"
 	"signalbox.internal/node/internal/traffic/topics"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -21,6 +22,11 @@ type arguments struct {
 
 	change topics.SubscriptionChange
 	client *topics.Client
+}
+
+// Effects declares what the operations of the Zato shim do.
+var Effects = effect.Declarations{
+	"pubsub": effect.Writes,
 }
 
 // Operations returns the host operations behind self.pubsub in the Zato shim. Services are trusted, so

@@ -1,22 +1,16 @@
 // Lets the script read and map a batch while the previous one is written. Any operation that could affect or observe
 // that write first settles it, so other systems and the ledger see the same sequence as without the overlap.
+import { computes } from "./computes";
 
 interface Engine {
   __signalbox: { watchHost: (watch: ((op: string) => void) | undefined) => void };
 }
 
-/** The operations, and groups of them, that only compute or read what no target writes. Omitting one only costs time. */
-const independent = new Set([
-  "records", "call", "remaining", "dictionary", "variable.get",
-  "blob.text", "blob.from", "blob.begin", "blob.append", "blob.finish", "blob.slice", "blob.hash",
-  "base64", "csv", "date", "decimal", "form", "hash", "hex", "hl7", "hmac", "json", "random", "template", "url", "xml",
-]);
-
 /** The answer by operation, because a mapping can run several for each record. */
 const known = new Map<string, boolean>();
 
 function isIndependent(op: string): boolean {
-  if (!known.has(op)) known.set(op, independent.has(op) || independent.has(op.split(".")[0]!));
+  if (!known.has(op)) known.set(op, computes[op] ?? computes[op.split(".")[0]!] ?? false);
   return known.get(op)!;
 }
 

@@ -231,7 +231,7 @@ function watch(effects: Effects, op: string, args: unknown, run: () => unknown):
   const count = (outcome: object): void => {
     if (nodeHost("test.effect", { op, ...outcome }) === true) effects.seen++;
   };
-  const request = op.startsWith("http.") || op.startsWith("sql.") ? args : undefined;
+  const request = /^(http|sql|redis)\./.test(op) ? args : undefined;
   let result: unknown;
   try {
     result = run();

@@ -11,6 +11,7 @@ import (
 	"sync/atomic"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -36,7 +37,7 @@ func (Connector) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link,
 
 // Operations implements [connector.Connector].
 func (Connector) Operations() map[string]connector.Operation {
-	return map[string]connector.Operation{"tide.level": connector.Do("tide.level", "Reads the gauge.", level)}
+	return map[string]connector.Operation{"tide.level": connector.Do("tide.level", effect.Reads, "Reads the gauge.", level)}
 }
 
 type gauge struct {

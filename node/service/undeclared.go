@@ -12,17 +12,18 @@ import (
 	"signalbox.internal/node/library/ordered"
 )
 
-// omitAddedFields returns text without the added fields (see [nodeMessages]) that s rejects as unknown.
+// omitUndeclared returns text without the fields of the node's messages that s rejects as unknown.
 // It returns nil if there are none.
-func (s *schema) omitAddedFields(text []byte) []byte {
+func (s *schema) omitUndeclared(text []byte, recognize recognizer) []byte {
 	value, _, ok := s.complete(text, nil, func(Violation) {})
-	if !ok || !containsAddedField(value) {
+	if !ok || !recognize.findsIn(value) {
 		return nil
 	}
 	var paths [][]string
 	s.parts.walk(value, nil, func(own *jsonschema.Schema, inner any, at []string) {
+		canOmit := func(path []string) bool { return recognize.canOmit(value, slices.Concat(at, path)) }
 		if e, failed := errors.AsType[*jsonschema.ValidationError](own.Validate(inner)); failed {
-			for _, path := range rejectionsOf(e, inner).added {
+			for _, path := range rejectionsOf(e, canOmit).omitted {
 				paths = append(paths, slices.Concat(at, path))
 			}
 		}
@@ -43,55 +44,54 @@ func (s *schema) omitAddedFields(text []byte) []byte {
 	return reduced
 }
 
-// rejections separates the added fields that a schema rejects as unknown from its other violations.
+// rejections separates the unknown fields that can be omitted from the other violations of a schema.
 type rejections struct {
-	added  [][]string // their paths
-	others int
+	omitted [][]string // their paths
+	others  int
 }
 
-// rejectionsOf classifies the errors of validating value. Of the alternatives of a union, it chooses
+// rejectionsOf classifies the errors of a validation. Of the alternatives of a union, it chooses
 // the one that fits best and then declares the most.
-func rejectionsOf(e *jsonschema.ValidationError, value any) (r rejections) {
+func rejectionsOf(e *jsonschema.ValidationError, canOmit func(path []string) bool) (r rejections) {
 	causes := e.Causes
 	switch k := e.ErrorKind.(type) {
 	case *kind.AdditionalProperties:
-		return unknownFields(value, e.InstanceLocation, k.Properties...)
+		return unknownFields(canOmit, e.InstanceLocation, k.Properties...)
 	case *kind.FalseSchema: // as with unevaluatedProperties
 		if last := len(e.InstanceLocation) - 1; last >= 0 {
-			return unknownFields(value, e.InstanceLocation[:last], e.InstanceLocation[last])
+			return unknownFields(canOmit, e.InstanceLocation[:last], e.InstanceLocation[last])
 		}
 	case *kind.AnyOf, *kind.OneOf:
 		if causes, _ = alternatives(e); len(causes) > 0 {
-			return bestAlternative(causes, value)
+			return bestAlternative(causes, canOmit)
 		}
 	}
 	if len(causes) == 0 {
 		return rejections{others: 1}
 	}
 	for _, cause := range causes {
-		inner := rejectionsOf(cause, value)
-		r.added = append(r.added, inner.added...)
+		inner := rejectionsOf(cause, canOmit)
+		r.omitted = append(r.omitted, inner.omitted...)
 		r.others += inner.others
 	}
 	return r
 }
 
-func bestAlternative(causes []*jsonschema.ValidationError, value any) rejections {
+func bestAlternative(causes []*jsonschema.ValidationError, canOmit func(path []string) bool) rejections {
 	all := make([]rejections, len(causes))
 	for i, cause := range causes {
-		all[i] = rejectionsOf(cause, value)
+		all[i] = rejectionsOf(cause, canOmit)
 	}
 	return slices.MinFunc(all, func(a, b rejections) int {
-		return cmp.Or(cmp.Compare(a.others, b.others), cmp.Compare(len(a.added), len(b.added)))
+		return cmp.Or(cmp.Compare(a.others, b.others), cmp.Compare(len(a.omitted), len(b.omitted)))
 	})
 }
 
 // unknownFields classifies the fields that a schema rejects in the object at path.
-func unknownFields(value any, path []string, names ...string) (r rejections) {
-	object := valueAt(value, path)
+func unknownFields(canOmit func(path []string) bool, path []string, names ...string) (r rejections) {
 	for _, name := range names {
-		if isAddedField(object, name) {
-			r.added = append(r.added, append(slices.Clip(path), name))
+		if field := append(slices.Clip(path), name); canOmit(field) {
+			r.omitted = append(r.omitted, field)
 		} else {
 			r.others++
 		}
