@@ -176,7 +176,7 @@ func (c *conn) show() api.Cluster {
 		ID: c.id, Name: s.Name, URLs: s.URLs, Fingerprint: s.Fingerprint, Colour: s.Colour, Tag: s.Tag,
 		Environment: s.Environment, Protected: s.Protected, ReadOnly: s.ReadOnly,
 		State: c.state, Since: c.since, Seen: c.mem.Seen, Why: c.why, Cause: c.cause, SignInEnded: c.gone,
-		Addresses: c.way.addresses(),
+		Addresses: c.way.addresses(), Unsupported: c.mem.unsupportedRelease(),
 	}
 	if c.state != api.StateUp {
 		out.ForeignAuthority = foreign(out.Addresses)

@@ -6,6 +6,9 @@ import (
 	"net/http"
 
 	"signalbox.internal/cluster/discovery"
+	"signalbox.internal/frontend/api"
+	"signalbox.internal/node/wire/nodeapi"
+	"signalbox.internal/node/wire/statusapi"
 )
 
 // LockIfIdle looks once whether the user has gone.
@@ -18,6 +21,12 @@ func (a *App) FoundOf(name, ca, node string, control []string, from string) []Fo
 
 // CleanSaved checks what describes a cluster.
 func CleanSaved(s SaveCluster) error { return s.clean() }
+
+// UnsupportedReleaseOf judges a cluster by the version of its responding node, and by its other nodes.
+func UnsupportedReleaseOf(version string, nodes ...nodeapi.Node) *api.UnsupportedRelease {
+	mem := remembered{Status: &statusapi.Status{Version: version}, Nodes: nodes}
+	return mem.unsupportedRelease()
+}
 
 type interceptor func(*http.Request) (*http.Response, error)
 

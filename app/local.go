@@ -188,6 +188,9 @@ func (a *App) markStopped(clusters ...api.Cluster) []api.Cluster {
 	s := a.local.Status()
 	for i, c := range clusters {
 		clusters[i].Stopped = c.ID == s.Cluster && !s.Running && s.Problem == "" && c.State != api.StateUp
+		if clusters[i].Stopped { // it starts with the app's own binary
+			clusters[i].Unsupported = nil
+		}
 	}
 	return clusters
 }

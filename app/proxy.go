@@ -51,6 +51,9 @@ func (c *conn) pass(w http.ResponseWriter, r *http.Request, path string) error {
 	if err != nil {
 		return err
 	}
+	if err := c.checkRelease(r, path); err != nil {
+		return err
+	}
 	limit, size := callTime, int64(maxUpload)
 	switch {
 	case path == "/events":

@@ -83,5 +83,5 @@ type RolloutTarget struct {
 
 	Rehearsal         *rehearsalapi.Summary `json:"rehearsal,omitempty" jsonschema:"the verdict and counts of the latest rehearsal; its examples stay on the cluster"`
 	RehearsalAccepted bool                  `json:"rehearsal_accepted,omitempty" jsonschema:"the user has accepted the rehearsal's differences, or that it has no result"`
-	RehearsalSkipped  string                `json:"rehearsal_skipped,omitempty" jsonschema:"why the cluster could not rehearse: older or forbidden"`
+	RehearsalSkipped  string                `json:"rehearsal_skipped,omitempty" jsonschema:"why the cluster could not rehearse: forbidden, or older if an earlier release has stored it"`
 }

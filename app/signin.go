@@ -140,7 +140,7 @@ func (c *conn) claim(ctx context.Context, in signinapi.Claim) error {
 func (c *conn) signInAs(ctx context.Context, cl *client.Client, in signinapi.SignIn) error {
 	in.Token, in.Renewal = true, newRenewalSecret()
 	me, err := cl.Call(ctx, signinapi.SignInOp, wire.WithBody(in))
-	if hasStatus(err, http.StatusBadRequest) || hasStatus(err, http.StatusUnprocessableEntity) { // an older release
+	if hasStatus(err, http.StatusBadRequest) || hasStatus(err, http.StatusUnprocessableEntity) { // a release without renewals needs a sign-in for its upgrade
 		in.Renewal = ""
 		me, err = cl.Call(ctx, signinapi.SignInOp, wire.WithBody(in))
 	}

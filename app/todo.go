@@ -78,8 +78,11 @@ func (c *conn) checkTodo(ctx context.Context) {
 		return
 	}
 	c.mu.Lock()
-	name, account := c.saved.Name, c.mem.Account
+	name, account, old := c.saved.Name, c.mem.Account, c.mem.unsupportedRelease()
 	c.mu.Unlock()
+	if old != nil {
+		return
+	}
 	if account != c.todo.account {
 		c.todo = todoTracker{account: account}
 	}

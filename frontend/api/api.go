@@ -88,6 +88,15 @@ type Cluster struct {
 	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for why"`
 
 	CopyOf string `json:"copy_of,omitempty" jsonschema:"for a test copy, the name of its original: an earlier cluster in the list that has the same CA"`
+
+	Unsupported *UnsupportedRelease `json:"unsupported,omitempty" jsonschema:"absent if the app manages the cluster's release, or does not know it yet"`
+}
+
+// UnsupportedRelease describes a cluster that the app only upgrades, because its release is older than the previous one.
+type UnsupportedRelease struct {
+	Version       string `json:"version" jsonschema:"the oldest version among the running nodes"`
+	Next          string `json:"next" jsonschema:"the release that a rolling upgrade must install first"`
+	RemoteUpgrade bool   `json:"remote_upgrade" jsonschema:"the app can upgrade the cluster; otherwise each host must be upgraded"`
 }
 
 // Known is what a cluster last said of itself.

@@ -10,4 +10,6 @@ const (
 	CodeVaultLocked    = "vault_locked"          // 423: credentials cannot be read before the passphrase is given
 	CodeVault          = "vault"                 // 503: the place for credentials cannot be used
 	CodeNotHere        = "not_here"              // 403: this route of the admin API is not passed on
+
+	CodeUnsupportedRelease = "unsupported_release" // 403: the cluster needs an upgrade first, or the binary skips a release
 )

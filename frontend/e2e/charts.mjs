@@ -18,7 +18,6 @@ export default async function charts(kit) {
       await keyboard(kit)
       await statistics(kit)
       await home(kit)
-      await earlierRelease(kit)
     })
   } finally {
     await kit.home()
@@ -204,20 +203,5 @@ async function home(kit) {
     await row(/Copy 49/).locator('.home-worst').waitFor()
     await page.unrouteAll({ behavior: 'wait' })
     await page.setViewportSize({ width: 1024, height: 768 })
-  })
-}
-
-async function earlierRelease({ page, step, at }) {
-  await step('the overview works for a release without health model and statistics', async () => {
-    await page.route('**/v1/status', async (route) => {
-      const { health: _, ...status } = await (await route.fetch()).json()
-      await route.fulfill({ json: { ...status, problems: 2, warnings: ['The code of a package is missing.'] } })
-    })
-    await page.route('**/v1/figures?*', (route) => route.fulfill({ status: 404, contentType: 'application/problem+json', json: { status: 404, title: 'Not Found' } }))
-    await at('')
-    await page.reload()
-    for (const text of ['2 definitions could not be activated', 'The code of a package is missing.', 'This cluster runs an earlier release']) await page.getByText(text).first().waitFor()
-    await page.locator('.chart-traffic .blank h2').waitFor()
-    await page.unrouteAll({ behavior: 'ignoreErrors' })
   })
 }

@@ -133,19 +133,13 @@ async function revert(kit, { test, plant, promote }) {
 }
 
 async function unavailable({ page, step, look, ...kit }, { test, plant, cell }) {
-  await step('Home retains the drift of an offline cluster, and distinguishes an older release from a failure', async () => {
+  await step('Home retains the drift of an offline cluster, and reports a failure', async () => {
     await cell(plant, '2 local changes').waitFor()
     await plant.up.stop()
-    let status = 404
-    await page.route(`**/${test.id}/v1/drift`, (route) => route.fulfill({ status, contentType: 'application/problem+json', json: { status, code: status === 404 ? 'not_found' : 'unavailable', detail: 'the ODB is unavailable' } }))
+    await page.route(`**/${test.id}/v1/drift`, (route) => route.fulfill({ status: 503, contentType: 'application/problem+json', json: { status: 503, code: 'unavailable', detail: 'the ODB is unavailable' } }))
     await page.reload()
     await cell(plant, '2 local changesas of').waitFor()
-    await cell(test, 'Needs upgrade').waitFor()
     await look('drift-offline')
-    await cell(test).click()
-    await page.getByText('does not support this feature').waitFor()
-    status = 503
-    await kit.home()
     await cell(kit).click()
     await page.getByText('No promotion to this cluster is recorded').waitFor()
     await look('drift-empty')

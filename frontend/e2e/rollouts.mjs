@@ -213,7 +213,7 @@ async function failure({ page, step, look, app, until, button, test, north, sout
   })
 }
 
-async function revert({ page, step, look, app, button, north, south, west, item, planned, confirm, summary }) {
+async function revert({ page, step, look, button, north, item, planned, confirm, summary }) {
   await step('a revert retains a secret that was replaced afterwards', async () => {
     await north.patch('security/erp', { password: 'replaced' })
     await button('Revert…').click()
@@ -225,19 +225,6 @@ async function revert({ page, step, look, app, button, north, south, west, item,
     await page.locator('[data-target=North]').getByRole('link', { name: 'Show unresolved messages' }).waitFor()
     assert.deepEqual(await north.order(), { version: 'two', partner: { name: 'North', login: 'shop:replaced' } })
     await north.patch('security/erp', { password: 'North password' })
-  })
-  await step('a cluster without revert is rolled back, and loses later changes only if the user agrees', async () => {
-    await page.route(`**/clusters/${south.id}/v1/revert`, (route) => route.fulfill({ status: 404, json: { code: 'not_found' } }))
-    await page.goto(page.url().replace(/[^/]+$/, `${(await app('rollouts')).body.items.at(-1).id}/revert`))
-    await button('Roll back…').click()
-    const dialog = page.getByRole('dialog')
-    await dialog.getByText('The cluster has been changed since the promotion.').waitFor()
-    assert.ok(await button('Roll back 0 clusters').isDisabled())
-    await dialog.getByLabel('Undo the later changes too').check()
-    await dialog.getByLabel(/^Type/).fill('South')
-    await button('Roll back 1 cluster').click()
-    await summary('reverting')
-    assert.deepEqual([await south.names('channel'), await west.names('channel')], [[], ['orders']])
   })
 }
 

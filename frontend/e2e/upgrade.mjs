@@ -33,6 +33,22 @@ export default async function upgrade(kit) {
     await page.getByText('No trusted signing key').waitFor()
   })
 
+  await step('a cluster whose release is too old has one notice, which leads to the upgrade', async () => {
+    const unsupported = { version: '0.8.0', next: '0.9.0', remote_upgrade: true }
+    await page.route('**/api/clusters', async (route) => {
+      const { items } = await (await route.fetch()).json()
+      await route.fulfill({ json: { items: items.map((one) => ({ ...one, unsupported })) } })
+    })
+    await at('/messages')
+    await page.reload()
+    await page.getByText('runs release 0.8.0').waitFor()
+    await look('upgrade-unsupported')
+    await page.getByRole('link', { name: 'Upgrade from the app…' }).click()
+    await page.getByText('Choose release 0.9.0').waitFor()
+    await page.unrouteAll({ behavior: 'ignoreErrors' })
+    await page.reload()
+  })
+
   const cluster = await kit.cluster({ demo: false, env: { SIGNALBOX_UPGRADE_KEYS: trusted.key } })
   const id = await kit.add(cluster, 'Signed')
   await kit.on(id, async () => {

@@ -95,7 +95,7 @@ func (a *API) contain(w http.ResponseWriter, r *http.Request) {
 }
 
 func (a *API) notFound(w http.ResponseWriter, r *http.Request) {
-	writeProblem(w, r, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "unknown admin API path; see %s/openapi.json for the available routes", api.Prefix))
+	writeProblem(w, r, endpoint.Reject(http.StatusNotFound, api.CodeNotFound, "%s; see %s/openapi.json for the available routes", api.TextUnknownPath, api.Prefix))
 }
 
 // methodNotAllowed tells which methods the address takes.

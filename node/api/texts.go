@@ -15,6 +15,7 @@ const (
 	TextConfigChanged = "configuration changed"          // starts the detail of a revision's audit entry
 	TextChangeCount   = "changes"                        // precedes the number of changed objects in that detail
 	TextPreview       = "Preview"                        // ends the audit action of a dry run
+	TextUnknownPath   = "unknown admin API path"         // starts the detail for a route that the node's release lacks
 )
 
 // FailureCause removes the prefix of uncaught errors from the error of a message or the reason

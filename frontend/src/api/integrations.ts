@@ -2,7 +2,7 @@ import { useQuery, type UseQueryResult } from '@tanstack/react-query'
 import * as api from './operations'
 import type { IntegrationSummary, List } from './types'
 
-/** For screens that only mention an integration. An earlier release has no list, and is not asked again. */
+/** For screens that only mention an integration. After a first failure, the list is not polled. */
 export const useKnownIntegrations = (cluster: string, enabled = true): UseQueryResult<List<IntegrationSummary>> =>
   useQuery({
     queryKey: ['c', cluster, 'integrations'], enabled, retry: false, refetchInterval: ({ state }) => state.data !== undefined && 15_000,

@@ -45,7 +45,7 @@ export const useReferences = (cluster: string, kind: string, name: string) =>
 /** The figures of all nodes; coverage names those that did not answer. */
 export const useStats = (cluster: string) => useRead(cluster, ['stats'], (signal) => api.stats(cluster, { all: true }, { signal }), 2_000)
 
-/** What all services, channels or connections did in the last minute; nothing from a cluster of an older release. */
+/** What all services, channels or connections did in the last minute. */
 export const useLastMinute = (cluster: string, scope: string | undefined) =>
   useQuery({
     queryKey: ['c', cluster, 'minute', scope], enabled: scope !== undefined, refetchInterval: 5_000, retry: false,

@@ -19,7 +19,7 @@ it.each([
   ['unreachable', '1+', clusterTodo({ ...up, state: 'down' }, one)],
   ['stopped', '?', clusterTodo({ ...up, state: 'down', stopped: true }, undefined)],
   ['signedOut', '?', clusterTodo({ ...up, signed_in_as: '' }, one)],
-  ['older', '?', clusterTodo(up, undefined, failure(404))],
+  ['unsupported', '?', clusterTodo({ ...up, unsupported: { version: '1', next: '3', remote_upgrade: true } }, empty)],
   ['failed', '?', clusterTodo(up, empty, failure(503))],
 ])('counts a list that is %s as "%s"', (coverage, text, list) => {
   expect([list.coverage, countText(countTodo([list, clusterTodo(up, empty)], noRollouts))]).toEqual([coverage, text])

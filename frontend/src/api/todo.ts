@@ -1,14 +1,14 @@
 // What waits for a person in each cluster, and how much of that is known.
 import { queryOptions, useQueries, useQuery, type UseQueryOptions } from '@tanstack/react-query'
 import { useOwnList } from './clusters'
-import { problemOf } from './http'
 import * as api from './operations'
+import { isReadable } from './reachability'
 import { useRuns } from './rolloutRuns'
 import { isUnfinished, useRollouts } from './rollouts'
 import type { Cluster, Rollout, TodoGap, TodoItem, TodoList } from './types'
 
 /** Only `complete` with no items means that nothing waits. */
-export type Coverage = 'complete' | 'loading' | 'incomplete' | 'unreachable' | 'stopped' | 'signedOut' | 'older' | 'failed'
+export type Coverage = 'complete' | 'loading' | 'incomplete' | 'unreachable' | 'stopped' | 'signedOut' | 'unsupported' | 'failed'
 
 export interface ClusterTodo {
   cluster: Cluster
@@ -24,13 +24,12 @@ export interface ClusterTodo {
 export const todoQuery = ({ id, signed_in_as: account, role }: Cluster): UseQueryOptions<TodoList, Error, TodoList, (string | undefined)[]> =>
   queryOptions({ queryKey: ['c', id, 'todo', account, role], queryFn: ({ signal }) => api.listTodo(id, {}, { signal }), retry: false })
 
-export const isReadable = (cluster: Cluster): boolean => cluster.state === 'up' && !!cluster.signed_in_as
-
 function coverageOf(cluster: Cluster, list: TodoList | undefined, error: unknown): Coverage {
   if (cluster.stopped) return 'stopped'
   if (cluster.state === 'down') return 'unreachable'
   if (!cluster.signed_in_as) return 'signedOut'
-  if (error) return problemOf(error).status === 404 ? 'older' : 'failed'
+  if (cluster.unsupported) return 'unsupported'
+  if (error) return 'failed'
   if (!list || cluster.state !== 'up') return 'loading'
   return list.incomplete?.length ? 'incomplete' : 'complete'
 }

@@ -360,7 +360,7 @@ export interface Problem {
   enrollment?: Enrollment;
   /** after a renewal that failed temporarily, the grant for the next attempt, if it has changed */
   grant?: string;
-  /** a code for the detail, if the desktop app cannot reach the cluster or a sign-in at an OAuth 2 provider fails */
+  /** a code for the detail, if the desktop app cannot reach or manage the cluster, or a sign-in at an OAuth 2 provider fails */
   diagnosis?: Cause;
 }
 
@@ -5258,6 +5258,18 @@ export interface Cluster {
   cause?: Cause;
   /** for a test copy, the name of its original: an earlier cluster in the list that has the same CA */
   copy_of?: string;
+  /** absent if the app manages the cluster's release, or does not know it yet */
+  unsupported?: UnsupportedRelease;
+}
+
+/** UnsupportedRelease describes a cluster that the app only upgrades, because its release is older than the previous one. */
+export interface UnsupportedRelease {
+  /** the oldest version among the running nodes */
+  version: string;
+  /** the release that a rolling upgrade must install first */
+  next: string;
+  /** the app can upgrade the cluster; otherwise each host must be upgraded */
+  remote_upgrade: boolean;
 }
 
 /** Known is what a cluster last said of itself. */
@@ -5593,7 +5605,7 @@ export interface RolloutTarget {
   rehearsal?: Summary;
   /** the user has accepted the rehearsal's differences, or that it has no result */
   rehearsal_accepted?: boolean;
-  /** why the cluster could not rehearse: older or forbidden */
+  /** why the cluster could not rehearse: forbidden, or older if an earlier release has stored it */
   rehearsal_skipped?: string;
 }
 
@@ -7432,6 +7444,8 @@ export const CauseCode = {
   NodeNotListening: "node_not_listening",
   NotControlPort: "not_control_port",
   OtherCluster: "other_cluster",
+  UnsupportedRelease: "unsupported_release",
+  ReleaseSkipped: "release_skipped",
   ValueRequired: "value_required",
   NotNumber: "not_number",
   NotInteger: "not_integer",
@@ -7503,6 +7517,7 @@ export const Code = {
   VaultLocked: "vault_locked",
   Vault: "vault",
   NotHere: "not_here",
+  UnsupportedRelease: "unsupported_release",
   RemovalUnconfirmed: "removal_unconfirmed",
 } as const;
 /** Text holds the texts that clients recognize. */
@@ -7514,5 +7529,6 @@ export const Text = {
   ConfigChanged: "configuration changed",
   ChangeCount: "changes",
   Preview: "Preview",
+  UnknownPath: "unknown admin API path",
   PackagesDeployed: "packages deployed",
 } as const;

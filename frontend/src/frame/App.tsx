@@ -35,6 +35,7 @@ const PackageScreen = lazy(() => import('../screens/packages/PackageScreen'))
 const Compare = lazy(() => import('../screens/history/Compare'))
 const DiscardDrift = lazy(() => import('../screens/rollouts/DiscardDrift'))
 const RevertRevision = lazy(() => import('../screens/rollouts/RevertRevision'))
+const Unsupported = lazy(() => import('../screens/upgrade/Unsupported'))
 const AtRevision = lazy(() => import('../screens/history/AtRevision'))
 
 export function App() {
@@ -84,6 +85,8 @@ function Screen({ route, clusters, cluster }: { route: Route; clusters: Cluster[
   if (!cluster) return <Blank title={t('cluster.gone')}><a href={href([])}>{t('home.title')}</a></Blank>
   if (section === 'settings') return <EditCluster key={cluster.id} cluster={cluster} />
   if (!cluster.signed_in_as || section === 'sign-in') return <SignIn key={cluster.id} cluster={cluster} code={route.query.code ?? ''} />
+  const upgrading = section === 'upgrade' && cluster.unsupported?.remote_upgrade
+  if (cluster.unsupported && !upgrading) return <Unsupported cluster={cluster} release={cluster.unsupported} />
   return <HealthScope key={cluster.id} cluster={cluster}><Inside route={route} cluster={cluster} /></HealthScope>
 }
 

@@ -1,10 +1,9 @@
 // The cluster's health in the header, with its most severe finding.
 import { useQueryClient } from '@tanstack/react-query'
 import { useEffect } from 'react'
-import { clusterHealth } from '../api/findings'
 import { fewer, keepers } from '../api/health'
 import { useIntegrationsBehind } from '../api/integrations'
-import { stateWithoutHealth } from '../api/reachability'
+import { currentHealth, stateOf } from '../api/reachability'
 import { useOverview } from '../api/status'
 import { useTodo } from '../api/todo'
 import type { Cluster, Status } from '../api/types'
@@ -28,9 +27,10 @@ function useItemsBehind(cluster: Cluster, status: Status | undefined) {
 export function Health({ cluster }: { cluster: Cluster }) {
   const status = useOverview(cluster, 5_000)?.status
   const items = useItemsBehind(cluster, status)
-  const integrations = useIntegrationsBehind(cluster.id, status?.health?.findings.map((one) => one.name) ?? [])
-  if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateBadge state={stateWithoutHealth(cluster)} />
-  const { state, findings, omitted = 0 } = clusterHealth(status)
+  const health = currentHealth(cluster, status)
+  const integrations = useIntegrationsBehind(cluster.id, health?.findings.map((one) => one.name) ?? [])
+  if (!status || !health) return <StateBadge state={stateOf(cluster, status)} />
+  const { state, findings, omitted = 0 } = health
   const [first] = findings
   const others = findings.length + omitted - 1
   return (

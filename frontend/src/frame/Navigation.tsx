@@ -32,7 +32,7 @@ export function useLastCluster(clusters: readonly Cluster[], open: Cluster | und
 
 /** `cluster` is the one from useLastCluster. */
 export function Navigation({ cluster, ...props }: Props): ReactNode {
-  return cluster?.signed_in_as ? <SignedIn cluster={cluster} {...props} /> : <Parts cluster={cluster} {...props} />
+  return cluster?.signed_in_as && !cluster.unsupported ? <SignedIn cluster={cluster} {...props} /> : <Parts cluster={cluster} {...props} />
 }
 
 function SignedIn(props: Props & { cluster: Cluster }) {

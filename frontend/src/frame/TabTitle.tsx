@@ -1,22 +1,20 @@
 // The browser tab's title, which shows incidents and the number of to-do items while the tab is in the background.
 import { useQueryClient } from '@tanstack/react-query'
 import { useEffect, useRef } from 'react'
-import { clusterHealth } from '../api/findings'
 import { call } from '../api/http'
-import { reachability } from '../api/reachability'
+import { currentHealth, isReadable, stateOf } from '../api/reachability'
 import { useStatus } from '../api/status'
-import { clusterTodo, countText, countTodo, isReadable, type TodoCount, todoQuery, useTodos, useWaitingRollouts } from '../api/todo'
+import { clusterTodo, countText, countTodo, type TodoCount, todoQuery, useTodos, useWaitingRollouts } from '../api/todo'
 import type { Cluster, List, Status, TodoList } from '../api/types'
 import { t } from '../text'
 
 const hiddenRefreshMs = 30_000
 const todoRefreshMs = 20_000
 
-/** An unreachable cluster counts as one problem, because its findings are outdated. */
+/** An unreachable or unsupported cluster counts as one problem, because its findings are not known. */
 function problemsOf(cluster: Cluster, status: Status | undefined): number {
-  if (reachability(cluster) === 'down') return 1
-  if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return 0
-  const { findings, omitted = 0 } = clusterHealth(status)
+  if (['down', 'unsupported'].includes(stateOf(cluster))) return 1
+  const { findings = [], omitted = 0 } = currentHealth(cluster, status) ?? {}
   return findings.length + omitted
 }
 
@@ -35,7 +33,7 @@ function withCount(count: TodoCount, title: string): string {
 /** A hidden page neither renders nor polls, so the title then has its own slow poll. */
 export function TabTitle({ clusters, cluster }: { clusters: readonly Cluster[]; cluster: Cluster | undefined }): null {
   const open = cluster?.id
-  const live = useStatus(open ?? '', cluster?.state === 'up' && !!cluster.signed_in_as, 5_000)
+  const live = useStatus(open ?? '', !!cluster && isReadable(cluster), 5_000)
   const queries = useQueryClient()
   const waiting = useWaitingRollouts()
   const latest = useRef(waiting)

@@ -4,18 +4,21 @@ import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
 import { act, type ReactNode, useState } from 'react'
 import { createRoot } from 'react-dom/client'
 import { afterEach, expect, it, vi } from 'vitest'
+import { ApiError } from '../api/http'
 import { type Path, setAt } from '../api/pointer'
 import { clusterTodo } from '../api/todo'
-import type { BackupSchedule, Cluster, IntegrationSummary, Kind, TodoItem } from '../api/types'
+import type { BackupSchedule, Cluster, IntegrationSummary, Kind, Rollout, TodoItem } from '../api/types'
 import Accounts from '../screens/accounts/Accounts'
 import { StoredFiles } from '../screens/backup/StoredFiles'
 import { DefinitionScreen } from '../screens/definitions/Definition'
 import { serviceInputs } from '../screens/definitions/serviceForm'
 import AllRejected from '../screens/integrations/AllRejected'
 import Decisions from '../screens/overview/Decisions'
+import { RolloutPage } from '../screens/rollouts/RolloutPage'
 import { SignIn } from '../screens/signin/SignIn'
 import { ItemCard } from '../screens/todo/Card'
 import { Gaps } from '../screens/todo/Gaps'
+import Unsupported from '../screens/upgrade/Unsupported'
 import { ResumeSchedule } from '../shared/backups/ResumeSchedule'
 import { FormParts } from '../shared/form/context'
 import { Fields } from '../shared/form/Fields'
@@ -24,6 +27,7 @@ import { IntegrationStatus } from '../shared/records/IntegrationStatus'
 import { ScheduleField } from '../shared/jobs/ScheduleField'
 import type { Route } from '../shared/router/router'
 import { Age } from '../shared/todo/Age'
+import { Failed } from '../shared/ui/states'
 import { eventually } from '../testkit'
 import { useTargets } from './useTargets'
 
@@ -56,6 +60,25 @@ async function open(screen: ReactNode, responses: Record<string, unknown> = {}) 
   }
   return { box, posted, queries, until, button, click }
 }
+
+it.each([[true, '#/c/a/upgrade'], [false, '#/c/a/manual/operations/maintenance?at=upgrade']])('offers the upgrade of an unsupported release (remote: %s)', async (remote, first) => {
+  const { box } = await open(<Unsupported cluster={cluster} release={{ version: '1.0', next: '3.0', remote_upgrade: remote }} />)
+  expect(box.textContent).toMatch(/depot runs release 1\.0.*Install 3\.0 on all nodes first.*Stop all nodes/)
+  expect(box.querySelector('a')?.getAttribute('href')).toBe(first)
+})
+
+it('does not take a missing object for a missing route', async () => {
+  const { box } = await open(<Failed error={new ApiError({ type: '', title: '', status: 404, code: 'not_found', detail: 'there is no such run' })} />)
+  expect(box.textContent).toContain('no such run')
+})
+
+it('shows a stored promotion to a release that could neither rehearse nor verify', async () => {
+  const target = { cluster: 'a', name: 'depot', wave: 1, state: 'unverified', before: 4, revision: 6, changed: true, result: 'not_verified', reason: 'older_release', rehearsal_skipped: 'older' }
+  const rollout: Rollout = { id: 'r', version: 1, created: '2026-01-01T00:00:00Z', name: 'Orders', observe_seconds: 60, source: { cluster: 'test', revision: 7, keys: [] }, targets: [target] }
+  const { box, button } = await open(<RolloutPage rollout={rollout} clusters={[cluster]} />)
+  expect(box.textContent).toMatch(/could not rehearse changes.*could not count calls/)
+  expect(button('Accept and continue')).toBeDefined()
+})
 
 it('starts a stopped cluster from the to-do list', async () => {
   const { posted, until, click } = await open(<Gaps lists={[clusterTodo({ ...cluster, state: 'down', stopped: true }, undefined)]} />)

@@ -110,7 +110,7 @@ export function groupsOf(cluster: Cluster | undefined, fixed: boolean, kinds: re
   const outside = appPlaces.filter((place) => !fixed || place.onNode).map((place) => ({ id: `/${place.id}`, title: t(place.title), to: href(place.id ? [place.id] : []) }))
   const shared = sectionsOf(allClusters, outside)
   const groups: Group[] = fixed ? [] : [{ title: t('group.all'), ofCluster: false, sections: shared }]
-  if (!cluster?.signed_in_as) return groups
+  if (!cluster?.signed_in_as || cluster.unsupported) return groups
   const inside: Entry[] = [
     ...places.filter((place) => sees(cluster, place.role)).map((place) => ({ id: place.id, title: t(place.title), to: addressOf(place, cluster) })),
     ...kinds.map((kind) => ({ id: `d/${kind.name}`, title: kindTitle(kind), to: href(['c', cluster.id, 'd', kind.name]) })),

@@ -2,6 +2,7 @@
 import { useQueries, useQuery } from '@tanstack/react-query'
 import * as api from '../api/operations'
 import { allDefinitions, useFixed } from '../api/queries'
+import { isReadable } from '../api/reachability'
 import type { Cluster } from '../api/types'
 import { href } from '../shared/router/router'
 import { kindName } from '../shared/ui/kinds'
@@ -13,17 +14,16 @@ export function useTargets(clusters: Cluster[], current: Cluster | undefined): {
   const fixed = useFixed()
   const language = useLanguage()
   const keywords = useQuery({ queryKey: ['keywords'], staleTime: Infinity, queryFn: async () => (await import('./keywords')).keywords }).data ?? {}
-  const listed = clusters.filter((one) => one === current || one.signed_in_as)
-  const readable = (cluster: Cluster) => cluster.state === 'up' && !!cluster.signed_in_as
+  const listed = clusters.filter((one) => !one.unsupported && (one === current || one.signed_in_as))
   // The key is that of useKinds, so the sidebar's cluster has its lists at once.
   const kinds = useQueries({
     queries: listed.map((cluster) => ({
-      queryKey: ['c', cluster.id, 'kinds'], enabled: readable(cluster), staleTime: 60_000,
+      queryKey: ['c', cluster.id, 'kinds'], enabled: isReadable(cluster), staleTime: 60_000,
       queryFn: async ({ signal }: { signal: AbortSignal }) => (await api.listKinds(cluster.id, {}, { signal })).items,
     })),
   })
   const objects = useQueries({
-    queries: listed.filter(readable).map((cluster) => ({
+    queries: listed.filter(isReadable).map((cluster) => ({
       queryKey: ['c', cluster.id, 'palette', language], staleTime: 60_000, queryFn: ({ signal }: { signal: AbortSignal }) => readObjects(cluster, signal),
     })),
   })
@@ -41,7 +41,7 @@ async function readObjects(cluster: Cluster, signal: AbortSignal): Promise<Item[
   return [...integrations, ...definitions] // an integration precedes its channel, which has the same name
 }
 
-/** An earlier release has no such list, but its definitions must still be found. */
+/** If this list fails, the definitions must still be found. */
 async function readIntegrations(cluster: Cluster, signal: AbortSignal): Promise<Item[]> {
   const list = await api.listIntegrations(cluster.id, {}, { signal }).catch(() => undefined)
   return list?.items.map(({ name }) => ({ title: name, hint: `${t('palette.integration')} · ${cluster.name}`, to: href(['c', cluster.id, 'integrations', name]) })) ?? []

@@ -155,6 +155,12 @@ const (
 	CauseOtherCluster     = "other_cluster" // the server presents another CA
 )
 
+// The causes of the desktop app's rejections for a cluster whose release is too old.
+const (
+	CauseUnsupportedRelease = "unsupported_release" // name and version of the cluster
+	CauseReleaseSkipped     = "release_skipped"     // binary, its version; version, that of the cluster; next, the release to install first
+)
+
 // The causes of rejected records. The parameter value is content, like the reason that it is part of.
 const (
 	CauseValueRequired = "value_required" // field

@@ -2,7 +2,7 @@
 import { Button, PasswordInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { faultAt, problemOf } from '../../api/http'
+import { faultAt } from '../../api/http'
 import * as api from '../../api/operations'
 import type { Cluster, Enrollment, SecondFactor as Status } from '../../api/types'
 import { CodeInput } from '../../shared/secondFactor/CodeInput'
@@ -19,7 +19,6 @@ export const useSecondFactor = (cluster: string, account: string) =>
 
 export function SecondFactor({ cluster, account }: { cluster: Cluster; account: string }) {
   const status = useSecondFactor(cluster.id, account)
-  if (status.isError && problemOf(status.error).status === 404) return null // an older release
   return <Shown of={status}>{(factor) => factor.available && <Section cluster={cluster} factor={factor} />}</Shown>
 }
 

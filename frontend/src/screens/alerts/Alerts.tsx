@@ -29,7 +29,7 @@ export default function Alerts({ cluster }: { cluster: Cluster }) {
       <PageHeader title={t('place.alerts')} help={t('alerts.help')} command={{ cluster, words: ['alerts'] }}>
         {alerts.data && may(cluster, 'operator') && <Button variant="default" leftSection={<BellOff size={14} aria-hidden />} onClick={() => setMuting({})}>{t('alerts.muteAll')}</Button>}
       </PageHeader>
-      <Shown of={alerts} isNew>
+      <Shown of={alerts}>
         {({ items, mutes, warning }) => (
           <>
             {warning && <div className="box warn" role="status">{warning}</div>}

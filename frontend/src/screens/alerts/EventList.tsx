@@ -16,7 +16,7 @@ const types = ['fired', 'resolved', 'acknowledged', 'muted', 'unmuted', 'notifie
 export function EventList({ cluster, incident, limit, paged = false }: { cluster: Cluster; incident?: string | undefined; limit: number; paged?: boolean }) {
   const events = useEvents(cluster.id, incident, limit)
   return (
-    <Shown of={events} isNew>
+    <Shown of={events}>
       {({ pages }) => {
         const items = pages.flatMap((page) => page.items)
         if (items.length === 0) return <Blank icon={History} title={t('alerts.events.none')}><p className="quiet">{t('alerts.events.help')}</p>{paged && <a href={href(['c', cluster.id, 'alerts'])}>{t('place.alerts')}</a>}</Blank>

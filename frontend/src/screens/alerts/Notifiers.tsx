@@ -42,7 +42,7 @@ export default function Notifiers({ cluster }: { cluster: Cluster }) {
       <PageHeader title={t('place.notifiers')} help={t('alerts.notifiers.help')}>
         {notifiers.data && writable && <Button component="a" href={href(['c', cluster.id, 'new', 'notifier'])}>{t('alerts.notifiers.new')}</Button>}
       </PageHeader>
-      <Shown of={notifiers} isNew>
+      <Shown of={notifiers}>
         {(list) => list.length === 0
           ? (
             <Blank icon={Send} title={t('alerts.notifiers.none')}>

@@ -20,7 +20,7 @@ export default function Rules({ cluster }: { cluster: Cluster }) {
       <PageHeader title={t('place.alertRules')} help={t('alerts.rules.help')} command={{ cluster, words: ['alerts', 'rules'] }}>
         {rules.data && may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'new', 'alert'])}>{t('alerts.rules.new')}</Button>}
       </PageHeader>
-      <Shown of={rules} isNew>
+      <Shown of={rules}>
         {(list) => (
           <SortedTable className="alert-rules" rows={list} columns={columns()} actions>
             {(sorted) => sorted.map((one) => <RuleRow key={one.name} cluster={cluster} rule={one} />)}

@@ -28,7 +28,7 @@ export function Schedules({ cluster }: { cluster: Cluster }) {
   const create = schedules.data && may(cluster, 'admin') && <Button component="a" variant="default" href={href(['c', cluster.id, 'new', 'backup'])}>{newKindText('backup')}</Button>
   return (
     <Panel title={t('schedules.title')} actions={create}>
-      <Shown of={schedules} isNew>
+      <Shown of={schedules}>
         {(list) => list.length === 0
           ? <p className="quiet">{t('schedules.none')}</p>
           : list.map((one) => <Schedule key={one.name} cluster={cluster} schedule={one} />)}

@@ -4,6 +4,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import { restoreCluster } from '../../api/clusters'
 import { call, problemOf } from '../../api/http'
+import { isReadable } from '../../api/reachability'
 import type { Cluster, SaveCluster } from '../../api/types'
 import { go, href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
@@ -65,7 +66,7 @@ export function EditCluster({ cluster }: { cluster: Cluster }) {
         <div className="row"><Button type="submit" loading={act.isPending} disabled={same(tidied(value), stored)}>{t('action.save')}</Button></div>
       </form>
       <Addresses cluster={cluster} />
-      {cluster.state === 'up' && cluster.signed_in_as && <MoreAddresses cluster={cluster} busy={add.isPending} onAdd={(url) => add.mutate(url)} />}
+      {isReadable(cluster) && <MoreAddresses cluster={cluster} busy={add.isPending} onAdd={(url) => add.mutate(url)} />}
       {add.isError && <Failed error={add.error} />}
       {removing && (
         <Confirm cluster={cluster} title={t('settings.removeTitle', { name })} action={t('settings.remove')} busy={act.isPending} onConfirm={() => act.mutate(undefined)} onClose={() => setRemoving(false)}>

@@ -20,7 +20,6 @@ export function promotionColumns(drifts: ReadonlyMap<string, HomeDrift>): ShownC
 function linesOf(drift: HomeDrift | undefined): string[] {
   if (!drift?.summary) return drift?.error ? [t('promoted.unavailable')] : []
   const { summary: { promotions, changed }, source = '' } = drift
-  if (!promotions) return [t('promoted.older')]
   const [latest, ...others] = promotions
   if (!latest) return [t('promoted.never')]
   return [

@@ -2,6 +2,7 @@
 // viewport, so only their clusters are queried, and the cells of a row share one request.
 import { useQuery } from '@tanstack/react-query'
 import * as api from '../../api/operations'
+import { isReadable } from '../../api/reachability'
 import { sees } from '../../api/role'
 import type { Cluster, FiguresRange } from '../../api/types'
 import { latencyText } from '../../shared/chart/format'
@@ -17,9 +18,9 @@ const refreshMs = 30_000
 
 export const lastHourKey = (cluster: Cluster) => ['c', cluster.id, 'last hour']
 
-/** Undefined while loading, and for a cluster that is unreachable, signed out or too old to have statistics. */
+/** Undefined while loading, and for a cluster that is not readable. */
 function useLastHour(cluster: Cluster): FiguresRange | undefined {
-  const enabled = cluster.state === 'up' && !!cluster.signed_in_as
+  const enabled = isReadable(cluster)
   const { data, isError } = useQuery({
     queryKey: lastHourKey(cluster), enabled, refetchInterval: refreshMs, staleTime: refreshMs / 2, retry: false,
     queryFn: ({ signal }) => api.figures(cluster.id, { scope: 'service', by: 'failed', limit: 1, points: maxPoints, ...instantsOf({ last: '1h' }) }, { signal }),

@@ -1,11 +1,11 @@
 // What needs attention on all clusters, as one list.
+import { currentHealth, stateOf } from '../../api/reachability'
 import type { Cluster, Finding } from '../../api/types'
 import { actionOf } from '../../shared/health/action'
 import { explanationOf, titleOf } from '../../shared/health/describe'
 import { href } from '../../shared/router/router'
 import { causeText } from '../../shared/ui/Cause'
 import { t } from '../../text'
-import { currentHealth, stateOf } from './health'
 
 export interface AlertRow {
   id: string
@@ -29,6 +29,7 @@ function rowsOf(cluster: Cluster): AlertRow[] {
   if (state === 'stopped') return []
   if (state === 'down') return [own('critical', t('home.alerts.down'), { cause: causeText(cluster.cause) ?? cluster.why ?? '', since: cluster.since })]
   if (state === 'signedOut') return [own('warning', t('home.signIn'), { to: href(['c', cluster.id, 'sign-in']) })]
+  if (state === 'unsupported') return [own('warning', t('unsupported.first'), { cause: t('unsupported.unchecked') })]
   return [own('warning', t('home.alerts.unknown'), { cause: cluster.why ?? '' })]
 }
 

@@ -1,10 +1,10 @@
 // The summary of Home. Every chip counts clusters.
+import { stateOf } from '../../api/reachability'
 import type { Cluster } from '../../api/types'
 import type { Key } from '../../text'
-import { stateOf } from './health'
 import type { HomeDrift } from './useDrifts'
 
-export type ChipName = 'down' | 'critical' | 'unknown' | 'warning' | 'partners' | 'level' | 'drift' | 'signedOut' | 'ok'
+export type ChipName = 'down' | 'critical' | 'unknown' | 'unsupported' | 'warning' | 'partners' | 'level' | 'drift' | 'signedOut' | 'ok'
 
 interface Chip {
   name: ChipName
@@ -23,6 +23,7 @@ export function chips(clusters: readonly Cluster[], drifts?: ReadonlyMap<string,
     chip('down', 'home.downN', 'down', (one) => stateOf(one) === 'down'),
     chip('critical', 'home.criticalN', 'down', (one) => stateOf(one) === 'critical'),
     chip('unknown', 'home.unknownN', 'unknown', (one) => stateOf(one) === 'unknown'),
+    chip('unsupported', 'home.unsupportedN', 'unknown', (one) => stateOf(one) === 'unsupported'),
     chip('warning', 'home.warningN', 'unknown', (one) => stateOf(one) === 'warning'),
     chip('partners', 'home.partnersN', 'down', (one) => !!one.status?.status.connections_down?.length),
     chip('level', 'home.notLevelN', 'unknown', (one) => one.status?.status.level === false),

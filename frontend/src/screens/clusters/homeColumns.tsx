@@ -1,5 +1,6 @@
 // The columns of home. Every figure leads to what is behind it; what is old says so.
 import type { ReactNode } from 'react'
+import { currentHealth, stateOf } from '../../api/reachability'
 import { sees } from '../../api/role'
 import type { Cluster, FiguresRange, Status } from '../../api/types'
 import { StartButton } from '../../shared/demo/local'
@@ -13,9 +14,9 @@ import { ClusterTile } from '../../shared/ui/ClusterTile'
 import { StateBadge, stateText } from '../../shared/ui/Status'
 import { Ago, For } from '../../shared/ui/time'
 import { number, t } from '../../text'
-import { currentHealth, findingCount, stateOf } from './health'
 import { TodoCell, WithoutFindings } from './HomeTodo'
 import { Trend, worstOf, WorstService } from './HomeTraffic'
+import { findingCount } from './worst'
 
 const known = (row: Cluster): Status | undefined => row.status?.status
 const recent = (row: Cluster) => known(row)?.requests?.recent
@@ -33,7 +34,7 @@ const downNames = (row: Cluster) => known(row)?.connections_down?.map((one) => `
 const digits = (value: number) => (value >= 100 || Number.isInteger(value) ? 0 : 1)
 const shown = (value: number | undefined) => (value === undefined ? undefined : number(value, digits(value)))
 
-const states = ['down', 'critical', 'unknown', 'warning', 'signedOut', 'stopped', 'ok']
+const states = ['down', 'critical', 'unknown', 'unsupported', 'warning', 'signedOut', 'stopped', 'ok']
 
 /** lastHour returns the statistics that have been loaded for a row, for sorting, filters and CSV. */
 export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefined, promotion: ShownColumn<Cluster>[] = [], openItems: (row: Cluster) => number | undefined = () => undefined): ShownColumn<Cluster>[] {
@@ -89,7 +90,7 @@ function Name({ row }: { row: Cluster }) {
 
 function State({ row }: { row: Cluster }) {
   const backup = known(row)?.last_backup?.at
-  const counts = currentHealth(row) && known(row)?.nodes
+  const counts = row.state === 'up' && !!row.signed_in_as && known(row)?.nodes
   return (
     <>
       <ClusterHealthMark cluster={row} status={known(row)} />
@@ -105,6 +106,7 @@ function Findings({ row }: { row: Cluster }) {
   if (row.stopped) return <StartButton cluster={row} />
   if (row.state !== 'up') return <span className="home-reason" title={whyOf(row)}>{whyOf(row)}</span>
   if (!row.signed_in_as) return <a className="home-wrapped" tabIndex={-1} href={href(['c', row.id, 'sign-in'])}>{t('home.signIn')}</a>
+  if (row.unsupported) return <a className="home-wrapped" tabIndex={-1} href={href(['c', row.id])}>{t('unsupported.first')}</a>
   if (!health) return ''
   if (health.findings.length === 0) return <WithoutFindings cluster={row} />
   return <FindingList compact cluster={row} findings={health.findings} omitted={health.omitted} limit={2} />

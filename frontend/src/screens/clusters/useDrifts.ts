@@ -4,6 +4,7 @@ import { useQueries, type UseQueryResult } from '@tanstack/react-query'
 import { useEffect, useMemo, useState } from 'react'
 import * as z from 'zod/mini'
 import { problemOf } from '../../api/http'
+import { isReadable } from '../../api/reachability'
 import type { Cluster } from '../../api/types'
 import { fetchDrift, sourceName, summarize, type Summary, summaryKey, summaryShape } from '../../shared/drift/drift'
 import { read, write } from '../../shared/ui/store'
@@ -14,7 +15,8 @@ const retryMs = 60_000
 const concurrency = 3
 /** After this time, a slow cluster no longer delays the others. */
 const slowMs = 3_000
-const storedShape = z.record(z.string(), summaryShape)
+/** Each summary is parsed separately, so that one that cannot be read does not affect the others. */
+const storedShape = z.record(z.string(), z.unknown())
 
 export interface HomeDrift {
   summary: Summary | undefined
@@ -39,16 +41,6 @@ async function queued<T>(request: () => Promise<T>): Promise<T> {
   return response
 }
 
-async function fetchSummary(cluster: string, signal: AbortSignal): Promise<Summary> {
-  try {
-    return summarize(await fetchDrift(cluster, signal))
-  } catch (error) {
-    if (problemOf(error).status === 404) return summarize(undefined)
-    throw error
-  }
-}
-
-const reachable = (cluster: Cluster): boolean => cluster.state === 'up' && !!cluster.signed_in_as
 const combine = (results: UseQueryResult<Summary>[]) => results.map(({ data, error }) => ({ data, error: error ? problemOf(error).detail ?? error.message : undefined }))
 
 /** By cluster ID. Summaries are stored, so that an offline cluster has one after a restart of the app. */
@@ -57,16 +49,16 @@ export function useDrifts(clusters: readonly Cluster[]): ReadonlyMap<string, Hom
   const results = useQueries({
     combine,
     queries: clusters.map((cluster) => ({
-      queryKey: summaryKey(cluster.id), enabled: reachable(cluster), staleTime: refreshMs, gcTime: refreshMs, retry: false,
+      queryKey: summaryKey(cluster.id), enabled: isReadable(cluster), staleTime: refreshMs, gcTime: refreshMs, retry: false,
       refetchInterval: ({ state }: { state: { error: unknown } }) => (state.error ? retryMs : refreshMs),
-      queryFn: ({ signal }: { signal: AbortSignal }) => queued(() => fetchSummary(cluster.id, signal)),
+      queryFn: ({ signal }: { signal: AbortSignal }) => queued(() => fetchDrift(cluster.id, signal).then(summarize)),
     })),
   })
   const drifts = useMemo(() => new Map(clusters.map((cluster, i): [string, HomeDrift] => {
     const { data, error } = results[i] ?? {}
-    const summary = data ?? stored[cluster.id]
-    const latest = summary?.promotions?.[0]
-    return [cluster.id, { summary, source: latest && sourceName(latest, cluster, clusters), stale: !data || !!error || !reachable(cluster), error }]
+    const summary = data ?? summaryShape.safeParse(stored[cluster.id]).data
+    const latest = summary?.promotions[0]
+    return [cluster.id, { summary, source: latest && sourceName(latest, cluster, clusters), stale: !data || !!error || !isReadable(cluster), error }]
   })), [clusters, results, stored])
   useEffect(() => void write('drift', Object.fromEntries([...drifts].map(([id, one]) => [id, one.summary]))), [drifts])
   return drifts

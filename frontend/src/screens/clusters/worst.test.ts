@@ -6,17 +6,17 @@ import { worstFirst } from './worst'
 
 const at = '2026-01-01T00:00:00Z'
 const cluster = (name: string, more: Partial<Cluster> = {}): Cluster => ({ id: name, name, urls: [], addresses: [], fingerprint: '', protected: false, read_only: false, state: 'up', since: at, signed_in_as: 'ada', role: 'developer', ...more })
-const known = (down: number) => ({ at, age_seconds: 0, nodes: [], status: { cluster: '', revision: 1, nodes: { up: 2, down, unknown: 0 }, level: true, odb: { kind: 'sqlite', state: 'up', since: at }, problems: 0, version: '' } })
+const known = (state: string) => ({ at, age_seconds: 0, nodes: [], status: { cluster: '', revision: 1, nodes: { up: 2, down: 0, unknown: 0 }, level: true, odb: { kind: 'sqlite', state: 'up', since: at }, problems: 0, version: '', health: { state, findings: [] } } })
 
 it('puts the worst cluster first', () => {
-  const list = [cluster('well'), cluster('anew', { status: known(0) }), cluster('lame', { status: known(1) }), cluster('unknown', { state: 'unknown' }), cluster('down', { state: 'down' }), cluster('prod', { state: 'down', protected: true })]
+  const list = [cluster('well', { status: known('ok') }), cluster('anew', { status: known('ok') }), cluster('lame', { status: known('critical') }), cluster('unknown', { state: 'unknown' }), cluster('down', { state: 'down' }), cluster('prod', { state: 'down', protected: true })]
   expect(worstFirst(list).map((one) => one.name)).toEqual(['prod', 'down', 'lame', 'unknown', 'anew', 'well'])
 })
 
 it('ranks by the health that the server reports', () => {
   const finding = { rule: 'r', condition: 'job_failed', kind: 'job', name: 'j', since: at, message: '' }
   const reporting = (name: string, state: string, n: number) => {
-    const { status, ...rest } = known(0)
+    const { status, ...rest } = known(state)
     return cluster(name, { status: { ...rest, status: { ...status, health: { state, findings: Array.from({ length: n }, () => ({ ...finding, severity: state })) } } } })
   }
   const list = [reporting('a', 'ok', 0), reporting('b', 'warning', 1), reporting('c', 'warning', 200), reporting('d', 'critical', 1)]

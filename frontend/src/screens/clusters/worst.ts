@@ -1,8 +1,13 @@
 // Which cluster needs a look first.
+import { currentHealth, stateOf } from '../../api/reachability'
 import type { Cluster } from '../../api/types'
-import { findingCount, stateOf } from './health'
 
-const weights: Readonly<Record<string, number>> = { down: 400, critical: 300, unknown: 200, warning: 100, signedOut: 60 }
+const weights: Readonly<Record<string, number>> = { down: 400, critical: 300, unknown: 200, unsupported: 160, warning: 100, signedOut: 60 }
+
+export function findingCount(cluster: Cluster): number | undefined {
+  const health = currentHealth(cluster)
+  return health && health.findings.length + (health.omitted ?? 0)
+}
 
 /** From 0 (healthy) up: by state, then by the number of findings. A protected cluster wins a tie. */
 export function severity(cluster: Cluster): number {

@@ -6,6 +6,7 @@ import { GitCompareArrows } from 'lucide-react'
 import { type ReactNode, useMemo, useState } from 'react'
 import * as api from '../../api/operations'
 import { useFixed, useKinds } from '../../api/queries'
+import { isReadable } from '../../api/reachability'
 import { may } from '../../api/role'
 import type { Cluster, IntegrationSummary, Kind, State } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
@@ -34,9 +35,9 @@ export default function CompareClusters({ clusters, route }: { clusters: Cluster
   const query = route.query
   const side = (id: string | undefined, at: string | undefined): Side => ({ cluster: clusters.find((one) => one.id === id), revision: at && /^\d+$/.test(at) ? Number(at) : undefined })
   const fixed = useFixed()
-  const first = clusters.find((one) => one.state === 'up' && one.signed_in_as)
+  const first = clusters.find(isReadable)
   const a = side(query.a ?? first?.id, query.at)
-  const b = side(query.b ?? clusters.find((one) => one.id !== a.cluster?.id && one.state === 'up' && one.signed_in_as)?.id, query.bt)
+  const b = side(query.b ?? clusters.find((one) => one.id !== a.cluster?.id && isReadable(one))?.id, query.bt)
   const show = (change: Record<string, string | undefined>) =>
     replace(href(['compare'], { a: a.cluster?.id, at: query.at, b: b.cluster?.id, bt: query.bt, only: query.only, ...change }))
   return (

@@ -40,7 +40,7 @@ export function ChannelFiles({ cluster, channel }: { cluster: Cluster; channel: 
       <CopyCommand cluster={cluster} words={['files', channel, ...(q ? ['--search', q] : [])]} />
     </>
   )
-  return <Panel title={t('objects.files')} actions={actions}><Shown of={files} isNew>{(data) => <Table cluster={cluster} files={data} searched={q !== ''} paused={paused} />}</Shown></Panel>
+  return <Panel title={t('objects.files')} actions={actions}><Shown of={files}>{(data) => <Table cluster={cluster} files={data} searched={q !== ''} paused={paused} />}</Shown></Panel>
 }
 
 function Table({ cluster, files: { failed, processing, waiting, errors }, searched, paused }: { cluster: Cluster; files: Files; searched: boolean; paused: boolean }) {

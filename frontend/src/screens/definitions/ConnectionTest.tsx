@@ -35,11 +35,8 @@ export function useConnectionTest({ cluster, fields, name, spec, onFaults }: Dra
     onFaults(faults)
     if (faults.length === 0) test.mutate(spec)
   }
-  /** Tests a valid draft, and continues if it passes or the cluster's release cannot test drafts. */
-  const runThen = (next: () => void) => test.mutate(spec, {
-    onSuccess: ({ ok }) => { if (ok) next() },
-    onError: (error) => { if (problemOf(error).status === 404) next() },
-  })
+  /** Tests a valid draft, and continues if it passes. */
+  const runThen = (next: () => void) => test.mutate(spec, { onSuccess: ({ ok }) => { if (ok) next() } })
   const current = same(test.variables, spec)
   return { run, runThen, runWith: test.mutate, tested: spec, isPending: test.isPending, result: current ? test.data : undefined, error: current ? test.error : null }
 }
@@ -56,10 +53,7 @@ function showTLSMode({ currentTarget }: MouseEvent<HTMLElement>): void {
 const withoutTLSMode: readonly unknown[] = [undefined, 'http', 'sql', 'websocket']
 
 export function TestResult({ test: { result, error, tested, runWith }, onSpec }: { test: ReturnType<typeof useConnectionTest>; onSpec: (spec: unknown) => void }) {
-  const problem = error && problemOf(error)
-  if (problem && !problem.errors?.length) {
-    return <div className="definition-test">{problem.status === 404 ? <div className="box warn" role="status">{t('objects.test.older')}</div> : <Failed error={error} />}</div>
-  }
+  if (error && !problemOf(error).errors?.length) return <div className="definition-test"><Failed error={error} /></div>
   if (!result) return null
   const { ok, node, step = '', took_ms: ms } = result
   const allowed = isObject(tested) && withAllowed(tested, addressesToAllow(result.cause))

@@ -20,7 +20,7 @@ import { Bulk, type BulkAct } from './Bulk'
 import { useCertificateColumns } from './certificates/summaries'
 import { searchText } from './columns'
 import { draftsOf } from './draft'
-import { newMcpChannelAt, offersMcp } from './mcp/creation'
+import { newMcpChannelAt } from './mcp/creation'
 import { NoDefinitions } from './NoDefinitions'
 import { useColumns } from './useColumns'
 
@@ -51,7 +51,7 @@ function List({ cluster, kind }: { cluster: Cluster; kind: Kind }) {
   const writes = may(cluster, writerOf(kind.name))
   const make = href(['c', cluster.id, 'new', kind.name])
   const add = writes && <Button component="a" href={make} data-new>{newKindText(kind)}</Button>
-  const mcp = writes && offersMcp(kind) ? newMcpChannelAt(cluster.id) : undefined
+  const mcp = writes && kind.name === 'channel' ? newMcpChannelAt(cluster.id) : undefined
   useActions([
     ...(writes ? [{ title: newKindText(kind), run: () => go(make) }] : []),
     ...(mcp ? [{ title: t('mcp.new'), run: () => go(mcp) }] : []),

@@ -55,7 +55,7 @@ export default function WsdlPanel({ cluster }: { cluster: string }) {
         {hasWSDL(spec) ? <Button variant="subtle" onClick={remove}>{t('soap.remove')}</Button> : <span className="quiet small">{t('soap.upload.help')}</span>}
       </div>
       {upload.isError && <Failed error={upload.error} />}
-      {hasWSDL(spec) && <Shown of={described} isNew>{(read) => <Description read={read} uploaded={upload.data?.warnings?.slice(0, 1) ?? []} />}</Shown>}
+      {hasWSDL(spec) && <Shown of={described}>{(read) => <Description read={read} uploaded={upload.data?.warnings?.slice(0, 1) ?? []} />}</Shown>}
     </fieldset>
   )
 }

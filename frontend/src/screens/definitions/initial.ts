@@ -2,16 +2,16 @@
 import { getAt } from '../../api/pointer'
 import type { Kind } from '../../api/types'
 import { ownZone } from '../../shared/jobs/zones'
-import { hasField, withProposed } from './devices/proposed'
+import { withProposed } from './devices/proposed'
 
 /** The user's time zone for a schedule. */
 export function initialSpec(kind: Kind): object {
-  const isLocal = hasField(kind, 'cron') && hasField(kind, 'zone') && ownZone() !== 'UTC'
+  const isLocal = ['cron', 'zone'].every((name) => getAt(kind.schema, ['properties', name]) !== undefined) && ownZone() !== 'UTC'
   return isLocal ? { zone: ownZone() } : {}
 }
 
 /** The settings that the form would have after the user chose a type. */
-export const initialSpecOfType = (kind: Kind, type: string): unknown => withProposed(kind, { ...initialSpec(kind), type })
+export const initialSpecOfType = (kind: Kind, type: string): unknown => withProposed({ ...initialSpec(kind), type })
 
 /** Whether a new connection's settings leave its system open. A URL or SOAP settings imply the default type. */
 export const lacksSystem = (kind: string, spec: unknown): boolean => kind === 'outgoing' && ['type', 'url', 'soap'].every((name) => getAt(spec, [name]) === undefined)

@@ -88,11 +88,11 @@ export function PublicBadge() {
   return <span className="badge" data-tone="warning" title={t('objects.public.help')}>{t('objects.public')}</span>
 }
 
-/** `last` is undefined for a cluster of an earlier release. */
+/** `last` is undefined until it has loaded. */
 function lastColumn(last: Record<string, string> | undefined): Column {
   const times = new Map(Object.entries(last ?? {}))
   return {
     id: '.last', title: t('objects.column.last'), standard: true, width: 96, value: (row) => times.get(row.name),
-    show: (row) => (times.has(row.name) ? <Ago at={times.get(row.name)} /> : <span className="quiet" title={t(last ? 'objects.noMessage' : 'state.older')}>–</span>),
+    show: (row) => (times.has(row.name) ? <Ago at={times.get(row.name)} /> : <span className="quiet" title={last && t('objects.noMessage')}>–</span>),
   }
 }

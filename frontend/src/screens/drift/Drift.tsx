@@ -23,7 +23,7 @@ export default function Drift({ cluster }: { cluster: Cluster }) {
   return (
     <div className="page">
       <PageHeader title={t('place.drift')} help={t('promoted.help')} command={{ cluster, words: ['drift'] }} />
-      <Shown of={drift} isNew>
+      <Shown of={drift}>
         {({ promotions, items }) => (promotions.length === 0
           ? <Blank icon={GitCompareArrows} title={t('promoted.empty')}><p className="quiet">{t('promoted.empty.help')}</p><a href={href(['c', cluster.id, 'history'])}>{t('place.history')}</a></Blank>
           : promotions.map((one) => <Source key={one.source} cluster={cluster} promotion={one} changes={byObject(items.filter((item) => item.source === one.source))} />)

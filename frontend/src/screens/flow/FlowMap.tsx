@@ -30,7 +30,7 @@ export default function FlowMap({ cluster, route: { query } }: { cluster: Cluste
   return (
     <div className="page full">
       <PageHeader title={t('place.flow')} command={{ cluster, words: ['flow'] }} />
-      <Shown of={flow} isNew>{(data) => <Content key={cluster.id} cluster={cluster} flow={data} query={query} />}</Shown>
+      <Shown of={flow}>{(data) => <Content key={cluster.id} cluster={cluster} flow={data} query={query} />}</Shown>
     </div>
   )
 }

@@ -21,7 +21,7 @@ export default function AllRejected({ cluster, route }: { cluster: Cluster; rout
   return (
     <div className="page">
       <PageHeader title={t('place.rejected')} help={t('rejected.help')} command={{ cluster, words: ['integrations'] }} />
-      <Shown of={all} isNew>{({ items }) => <Lists cluster={cluster} all={items} wanted={route.query.integration} />}</Shown>
+      <Shown of={all}>{({ items }) => <Lists cluster={cluster} all={items} wanted={route.query.integration} />}</Shown>
     </div>
   )
 }

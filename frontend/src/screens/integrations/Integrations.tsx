@@ -35,7 +35,7 @@ function List({ cluster }: { cluster: Cluster }) {
         {!!all.data?.items.length && create}
       </PageHeader>
       {may(cluster, 'developer') && <Drafts cluster={cluster} />}
-      <Shown of={all} isNew>
+      <Shown of={all}>
         {({ items }) => (
           <PlainList rows={items} text={searchText} empty={<Blank icon={Workflow} title={t('integrations.empty')} help={t('integrations.empty.help')}>{create}</Blank>}>
             {(found) => <Table cluster={cluster} items={found} />}

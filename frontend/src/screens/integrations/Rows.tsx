@@ -36,7 +36,7 @@ export function Rows({ cluster, of: { name, last }, open, onOpen }: Props): Reac
       <Button variant="default" loading={rows.isFetching} onClick={() => void rows.refetch()}>{t('rows.reload')}</Button>
     </div>
   )
-  return <Panel title={t('rows.title')} actions={actions}><Shown of={rows} isNew>{(of) => <Table of={of} />}</Shown></Panel>
+  return <Panel title={t('rows.title')} actions={actions}><Shown of={rows}>{(of) => <Table of={of} />}</Shown></Panel>
 }
 
 function Table({ of: { table, missing, columns, rows, more } }: { of: IntegrationRows }) {

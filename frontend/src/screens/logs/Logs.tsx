@@ -55,7 +55,7 @@ export default function LogsScreen({ cluster, route: { query } }: { cluster: Clu
         {!filter.to && <Button variant="default" aria-pressed={!follow} onClick={turn}>{t(follow ? 'logs.pause' : 'logs.follow')}</Button>}
       </PageHeader>
       <Filters cluster={cluster} filter={filter} components={components} put={put} />
-      <Shown of={first} isNew>
+      <Shown of={first}>
         {() => (
           <div className="filling">
             <Missing coverage={log?.coverage} />

@@ -1,32 +1,20 @@
 // What is read of the logs, and the levels at which the nodes write them.
 import { useQuery } from '@tanstack/react-query'
 import { useEffect, useRef, useState } from 'react'
-import { problemOf } from '../../api/http'
 import { shown } from '../../api/live'
 import * as api from '../../api/operations'
 import { useDefinitions } from '../../api/queries'
 import type { InputOf } from '../../api/request'
 import type { Cluster, LogLines, Written } from '../../api/types'
 import { instantsOf, type Range } from '../../shared/list/range'
-import { entryOf } from './entry'
 import { further, grown, type Log, logOf } from './log'
 
 export type LogFilter = Range & Pick<LogQuery, 'node' | 'cid' | 'level' | 'component' | 'service' | 'q'>
 
 type LogQuery = InputOf<typeof api.logs>
 
-export async function read(cluster: Pick<Cluster, 'id'>, { last, from, to, service, ...filter }: LogFilter, more: LogQuery, signal?: AbortSignal): Promise<LogLines> {
-  const get = (by: LogQuery) =>
-    api.logs(cluster.id, { ...by, ...filter, ...instantsOf({ last, from, to }), ...more }, { signal })
-  try {
-    return await get({ service })
-  } catch (error) {
-    if (!service || problemOf(error).status !== 400) throw error
-    // Earlier releases reject the service filter: a text search narrows their response, and the rest is filtered here.
-    const page = await get({ q: service })
-    return { ...page, items: page.items.filter((line) => entryOf(line).service === service) }
-  }
-}
+const read = (cluster: Cluster, { last, from, to, ...filter }: LogFilter, more: LogQuery, signal?: AbortSignal): Promise<LogLines> =>
+  api.logs(cluster.id, { ...filter, ...instantsOf({ last, from, to }), ...more }, { signal })
 
 /** Reads what comes after a cursor until the signal ends it. Nothing is asked while the page is hidden: what came meanwhile comes with the next answer. */
 export async function tail(next: (after: string, signal: AbortSignal) => Promise<LogLines>, after: string, signal: AbortSignal, tell: (came: LogLines | undefined) => void, wait = 2_000): Promise<void> {

@@ -40,7 +40,7 @@ export function Groups({ cluster, service }: { cluster: Cluster; service: string
         {service && <Button variant="subtle" onClick={() => replace(groupsAt(cluster.id))}>{t('list.reset')}</Button>}
         {!!groups.data?.total && <span className="push quiet" role="status">{t('failures.total', { n: groups.data.total })}</span>}
       </FilterBar>
-      <Shown of={groups} isNew>
+      <Shown of={groups}>
         {(found) => (
           <>
             <Missing coverage={found.coverage} />

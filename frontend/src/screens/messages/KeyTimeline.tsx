@@ -23,7 +23,7 @@ export function KeyTimeline({ cluster, value }: { cluster: Cluster; value: strin
         <Button variant="default" component="a" href={messagesAt(cluster.id, { search: value })}>{t('businessKeys.asText')}</Button>
         <Button variant="default" component="a" href={messagesAt(cluster.id, { key: value })}>{t('businessKeys.asList')}</Button>
       </PageHeader>
-      <Shown of={timeline} isNew>{(data) => <Steps cluster={cluster} timeline={data} />}</Shown>
+      <Shown of={timeline}>{(data) => <Steps cluster={cluster} timeline={data} />}</Shown>
     </div>
   )
 }

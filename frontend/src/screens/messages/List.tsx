@@ -58,7 +58,7 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
         {isOpen(filter) && <Button variant="default" aria-pressed={!live} onClick={turn}>{t(live ? 'messages.pause' : 'messages.resume')}</Button>}
       </Head>
       <Filters cluster={cluster} filter={filter} put={(next) => replace(messagesAt(cluster.id, next))} />
-      <Shown of={list} isNew>
+      <Shown of={list}>
         {({ pages }) => (
           <div className="filling">
             <Missing coverage={pages[0]?.coverage} />

@@ -32,7 +32,7 @@ async function open(address: string, answers: Record<string, unknown>, role = 'o
     const found = answers[path] ?? answers[path.split('?')[0] ?? '']
     if (found instanceof Promise) return found.then((late) => Response.json(late))
     if (found) return Promise.resolve(Response.json(found))
-    return Promise.resolve(/^(messages|trace)/.test(path) ? Response.json({ code: 'not_found', detail: 'there is no such address' }, { status: 404 }) : Response.json({ items: [] }))
+    return Promise.resolve(/^(messages|trace)/.test(path) ? Response.json({ code: 'not_found', detail: 'unknown admin API path; see /api/v1/openapi.json for the available routes' }, { status: 404 }) : Response.json({ items: [] }))
   })
   ends.push(() => vi.unstubAllGlobals())
   const box = document.createElement('div')
@@ -75,7 +75,7 @@ it('names the logs that are gone', async () => {
   expect(box.textContent).toContain('(node removed)')
 })
 
-it('says that an older release knows no messages, in the place of an error', async () => {
+it('shows the general message for a route that the cluster lacks', async () => {
   const { box, until } = await open('', {})
   await until("This cluster's release does not support this feature")
   expect(box.querySelector('.box.bad')).toBeNull()

@@ -64,7 +64,7 @@ export function TraceScreen({ cluster, cid, chosen }: { cluster: Cluster; cid: s
         {resendable && <Button variant={message.resolved || (remedy && remedy !== 'resend') ? 'default' : 'filled'} onClick={() => setSending(message.id)}>{t('messages.send')}</Button>}
         {resendable && hasOwnRemedy && !correctsMessage && <RemedyButton todo={todo} message={message} remedy={remedy} start={setTask} />}
       </PageHeader>
-      <Shown of={trace} isNew>{(data) => <Known cluster={cluster} trace={data} message={message} />}</Shown>
+      <Shown of={trace}>{(data) => <Known cluster={cluster} trace={data} message={message} />}</Shown>
       {sending && <ResendDialog cluster={cluster} ids={[sending]} onClose={() => setSending(undefined)} />}
       {correcting && <CorrectDialog cluster={cluster} id={correcting} onClose={() => setCorrecting(undefined)} />}
       {task && <TaskDialog task={task} onClose={() => setTask(undefined)} />}

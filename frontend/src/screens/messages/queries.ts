@@ -53,7 +53,7 @@ const refreshAfter = (pages: number): number => (pages > 1 ? pages * 10_000 : 2_
 export const useKeyTimeline = (cluster: Cluster, key: string) =>
   useQuery({ queryKey: ['c', cluster.id, 'timeline', key], refetchInterval: 5_000, queryFn: ({ signal }) => api.messageTimeline(cluster.id, { key }, { signal }) })
 
-/** Whether a message has this business key. It is false after an error, such as that of a release without keys. */
+/** Whether a message has this business key. It is false after an error. */
 export const isKnownKey = (cluster: Cluster, key: string): Promise<boolean> =>
   api.messageTimeline(cluster.id, { key }).then(({ messages }) => messages.length > 0, () => false)
 

@@ -1,7 +1,6 @@
 // One node: how it is, its links, what it could not put into force, its connections and figures.
 import { Button } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
-import { failedOf } from '../../api/failed'
 import { problemOf } from '../../api/http'
 import { useNodes } from '../../api/queries'
 import { may, sees } from '../../api/role'
@@ -201,7 +200,7 @@ function Live({ cluster, node, scope, title, rows, to, name }: { cluster: Cluste
       <h2>{title}</h2>
       <table className="plain node-table">
         <thead><tr><th style={{ width: '34%' }}>{t('column.name')}</th><th>{t('figure.count')}</th><th>{t('figure.refused')}</th><th>{t('figure.failed')}</th><th>{t('figure.inFlight')}</th><th>p50 ms</th><th>p99 ms</th><th>max ms</th></tr></thead>
-        <tbody>{used.map((one) => <tr key={name(one)}><td><a href={to(one)}>{name(one)}</a></td><td>{number(one.count)}</td><td>{number(one.refused)}</td><td className={failedOf(one) > 0 ? 'faults' : undefined}><FailedCount cluster={cluster} n={failedOf(one)} of={{ node, [scope]: name(one) }} /></td><td>{number(one.in_flight)}</td><td>{ms(one.p50_ms)}</td><td>{ms(one.p99_ms)}</td><td>{ms(one.max_ms)}</td></tr>)}</tbody>
+        <tbody>{used.map((one) => <tr key={name(one)}><td><a href={to(one)}>{name(one)}</a></td><td>{number(one.count)}</td><td>{number(one.refused)}</td><td className={one.failed > 0 ? 'faults' : undefined}><FailedCount cluster={cluster} n={one.failed} of={{ node, [scope]: name(one) }} /></td><td>{number(one.in_flight)}</td><td>{ms(one.p50_ms)}</td><td>{ms(one.p99_ms)}</td><td>{ms(one.max_ms)}</td></tr>)}</tbody>
       </table>
     </section>
   )

@@ -3,7 +3,7 @@ import type { ReactNode } from 'react'
 import type { Finding, Node } from '../../api/types'
 import { healthText, ObjectHealth } from '../../shared/health/HealthMark'
 import { stateOf } from '../../shared/nodes/node'
-import { isDrained, rotationOf } from '../../shared/nodes/rotation'
+import { rotationOf } from '../../shared/nodes/rotation'
 import { StateBadge, stateText, StatusBadge } from '../../shared/ui/Status'
 import { t } from '../../text'
 
@@ -20,7 +20,7 @@ export function NodeStatus({ node, findings }: NodeStatusProps): ReactNode {
   const state = stateOf(node)
   const others = findings?.filter((one) => !shown.includes(one.condition))
   const inRotation = node.rotation === 'online'
-  const finishing = node.rotation === 'draining' && !isDrained(node)
+  const finishing = node.rotation === 'draining' && !node.drained
   return (
     <>
       {state !== 'up' && <StateBadge state={state} />}

@@ -8,8 +8,8 @@ import { confirmed, may } from '../../api/role'
 import type { Cluster, RestartCheck, RestartStep, RollingRestart } from '../../api/types'
 import { nodePath } from '../../shared/nodes/node'
 import { rotationText } from '../../shared/nodes/rotation'
-import { interruptField, workStatus } from '../../shared/nodes/runningWork'
-import { InterruptChoice, UnknownWork, WorkList } from '../../shared/nodes/Work'
+import { workStatus } from '../../shared/nodes/runningWork'
+import { InterruptChoice, WorkList } from '../../shared/nodes/Work'
 import { href } from '../../shared/router/router'
 import { Original } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
@@ -58,8 +58,8 @@ function Begin({ cluster }: { cluster: Cluster }) {
   const nobody = some && chosen.length === 0
   const plan = useRestartPlan(cluster.id, chosen, all.length > 0 && !nobody)
   const begin = useMutation({
-    mutationFn: async () => {
-      const body = { timeout_seconds: Math.round(minutes * 60), ...(some && { nodes: chosen }), ...await interruptField(cluster.id, interrupt) }
+    mutationFn: () => {
+      const body = { timeout_seconds: Math.round(minutes * 60), ...(some && { nodes: chosen }), interrupt }
       return api.beginRestart(cluster.id, { body }, { headers: confirmed(cluster) })
     },
     onSuccess: (now) => {
@@ -96,7 +96,6 @@ function Begin({ cluster }: { cluster: Cluster }) {
       {asked && plan.data && (
         <Confirm cluster={cluster} title={t('restart.ask', { n: plan.data.nodes.length })} action={t('restart.begin', { n: plan.data.nodes.length })} busy={begin.isPending} aside={<CopyCommand cluster={cluster} words={words} />} onConfirm={() => begin.mutate()} onClose={() => setAsked(false)}>
           <p>{t('restart.stops', { n: running })}</p>
-          {!plan.data.checks.some((check) => check.id === 'work') && <UnknownWork cluster={cluster.id} />}
           {warned.map((check) => <div className="box warn" key={check.id}>{check.text}</div>)}
           {begin.isError && <Failed error={begin.error} />}
         </Confirm>

@@ -20,7 +20,7 @@ export function NodeSettings({ cluster, node }: { cluster: Cluster; node: Node }
   return (
     <section aria-labelledby="node-settings" style={{ paddingBottom: 'var(--sb-4)' }}>
       <h2 id="node-settings">{t('diagnostics.settings')}</h2>
-      <Shown of={settings} isNew>
+      <Shown of={settings}>
         {(all) => (
           <>
             <p className="quiet">{t('diagnostics.settings.help')} <a href={manualHref('reference/node-toml', cluster.id)}>{t('diagnostics.settings.reference')}</a></p>

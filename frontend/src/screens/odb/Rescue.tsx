@@ -2,7 +2,6 @@
 import { Button, Checkbox, TextInput } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { problemOf } from '../../api/http'
 import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
 import type { Cluster, RescuedODB } from '../../api/types'
@@ -24,23 +23,20 @@ export function RescueDialog({ cluster, onDone, onClose }: { cluster: Cluster; o
     },
   })
   const plan = useQuery({ queryKey: ['rescue', cluster.id], gcTime: 0, retry: false, enabled: !rescue.isPending, queryFn: ({ signal }) => api.planRescue(cluster.id, {}, { signal }) })
-  const isOlderRelease = plan.isError && problemOf(plan.error).status === 405
   return (
     <Confirm
       title={t('rescue.title')} action={t('rescue.go')} size="xl" busy={rescue.isPending} ready={switchedOff && name.trim() === plan.data?.cluster}
       aside={<CopyCommand cluster={cluster} words={['odb', 'rescue']} />} onConfirm={() => rescue.mutate()} onClose={onClose}
     >
-      {isOlderRelease ? <p>{t('rescue.older')}</p> : (
-        <Shown of={plan}>
-          {(data) => (
-            <>
-              <Consequences plan={data} />
-              <Checkbox label={t('rescue.off')} checked={switchedOff} onChange={(event) => setSwitchedOff(event.currentTarget.checked)} />
-              <TextInput mt="sm" label={t('confirm.type', { name: data.cluster ?? '' })} autoComplete="off" spellCheck={false} value={name} onChange={(event) => setName(event.currentTarget.value)} />
-            </>
-          )}
-        </Shown>
-      )}
+      <Shown of={plan}>
+        {(data) => (
+          <>
+            <Consequences plan={data} />
+            <Checkbox label={t('rescue.off')} checked={switchedOff} onChange={(event) => setSwitchedOff(event.currentTarget.checked)} />
+            <TextInput mt="sm" label={t('confirm.type', { name: data.cluster ?? '' })} autoComplete="off" spellCheck={false} value={name} onChange={(event) => setName(event.currentTarget.value)} />
+          </>
+        )}
+      </Shown>
       {rescue.isError && <Failed error={rescue.error} />}
     </Confirm>
   )

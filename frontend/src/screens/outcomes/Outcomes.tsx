@@ -36,7 +36,7 @@ export default function Outcomes({ cluster }: { cluster: Cluster }) {
         {after && <Button variant="default" onClick={() => setView({ lost, after: '' })}>{t('outcomes.first')}</Button>}
         {next && <Button variant="default" onClick={() => setView({ lost, after: next })}>{t('outcomes.next')}</Button>}
       </FilterBar>
-      <Shown of={records} isNew>
+      <Shown of={records}>
         {({ items }) => (items.length === 0 ? (
           <Blank icon={CircleCheck} title={t(lost && !after ? 'outcomes.empty' : 'outcomes.none')} help={t('outcomes.empty.help')}>
             {lost && <Button variant="default" onClick={() => setView({ lost: false, after: '' })}>{t('outcomes.showAll')}</Button>}

@@ -1,6 +1,6 @@
 import { CircleCheck } from 'lucide-react'
-import { clusterHealth, severityOf } from '../../api/findings'
-import type { Cluster, Status, TodoItem } from '../../api/types'
+import { severityOf } from '../../api/findings'
+import type { Cluster, ClusterHealth, TodoItem } from '../../api/types'
 import { FindingList } from '../../shared/health/FindingList'
 import { isListed } from '../../shared/health/listed'
 import { Panel } from '../../shared/ui/Panel'
@@ -9,8 +9,8 @@ import { t } from '../../text'
 
 interface Props {
   cluster: Cluster
-  status: Status
-  /** When the status was read. */
+  health: ClusterHealth
+  /** When the health was read. */
   at: string
   /** The to-do items on the same page. Their findings are not repeated. */
   listed: readonly TodoItem[]
@@ -18,8 +18,8 @@ interface Props {
 }
 
 /** The findings of a cluster, or an all-clear. */
-export function Attention({ cluster, status, at, listed, nothingToDo }: Props) {
-  const { findings: all, omitted = 0, unchecked = [] } = clusterHealth(status)
+export function Attention({ cluster, health, at, listed, nothingToDo }: Props) {
+  const { findings: all, omitted = 0, unchecked = [] } = health
   const findings = all.filter((one) => !isListed(one, listed))
   const count = findings.length + omitted
   const stale = cluster.state !== 'up'
@@ -27,7 +27,6 @@ export function Attention({ cluster, status, at, listed, nothingToDo }: Props) {
     <>
       {stale && <p className="overview-note">{t('overview.lastKnown')}: <Ago at={at} /></p>}
       {unchecked.length > 0 && <p className="overview-note" title={unchecked.join(', ')}>{t('overview.unchecked')}</p>}
-      {!status.health && <p className="overview-note">{t('overview.earlierRelease')}</p>}
     </>
   )
   if (count === 0 && all.length > 0) return notes

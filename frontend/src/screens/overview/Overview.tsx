@@ -38,7 +38,7 @@ export function ClusterHome({ cluster }: { cluster: Cluster }) {
       <PageHeader title={cluster.name} help={known && <Summary cluster={cluster} status={known.status} isCurrent={reachable} />} />
       {reachable && <DemoChecklist cluster={cluster} />}
       {(count.n > 0 || (todo.coverage !== 'complete' && !count.loading)) && <Suspense><Decisions todo={todo} rollouts={rollouts} /></Suspense>}
-      {known && <Attention cluster={cluster} status={known.status} at={known.at} listed={todo.items} nothingToDo={count.n === 0 && count.exact} />}
+      {known?.status.health && <Attention cluster={cluster} health={known.status.health} at={known.at} listed={todo.items} nothingToDo={count.n === 0 && count.exact} />}
       {known && <Notices status={known.status} />}
       {!known && (reachable ? <Shown of={pending}>{() => null}</Shown> : <p className="quiet">{t('overview.nothing')}</p>)}
       {reachable && <><FirstStep cluster={cluster} /><Files files={known?.status.files ?? []} /><DemoTraffic cluster={cluster} /></>}

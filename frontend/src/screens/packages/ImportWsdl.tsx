@@ -39,7 +39,7 @@ function Choice({ cluster, names, conflict, onDone, onClose }: ImportProps & { n
   return (
     <div className="form">
       <Select label={t('guide.connection')} searchable limit={100} allowDeselect={false} data={names} value={name} onChange={(next) => setName(next ?? name)} />
-      <Shown of={generated} isNew>{(one) => <Summary client={one} />}</Shown>
+      <Shown of={generated}>{(one) => <Summary client={one} />}</Shown>
       {problem && <div className="box bad" role="alert">{problem}</div>}
       {add.isError && <Failed error={add.error} />}
       <div className="row end">

@@ -31,7 +31,7 @@ export default function Queues({ cluster }: { cluster: Cluster }) {
     <div className="page queues">
       <PageHeader title={t('place.queues')} help={t('queues.help')} command={{ cluster, words: () => [['consumers'], ['topics']] }} />
       <h2>{t('queues.consumers')}</h2>
-      <Shown of={consumers} isNew>
+      <Shown of={consumers}>
         {({ channels, coverage }) => (
           <>
             <Missing coverage={coverage} />
@@ -42,7 +42,7 @@ export default function Queues({ cluster }: { cluster: Cluster }) {
         )}
       </Shown>
       <h2>{t('queues.topics')}</h2>
-      <Shown of={subscriptions} isNew>
+      <Shown of={subscriptions}>
         {({ items }) => (
           <PlainList rows={items} text={(one) => `${one.topic} ${one.channel}`} empty={empty(t('queues.topics.none'))}>
             {(found) => <SubscriptionTable cluster={cluster} list={found} />}

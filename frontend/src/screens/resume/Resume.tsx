@@ -20,7 +20,7 @@ export default function Resume({ cluster }: { cluster: Cluster }): ReactNode {
   return (
     <div className="page queues">
       <PageHeader title={t('resume.title')} command={{ cluster, words: ['resume'] }} />
-      <Shown of={query} isNew>
+      <Shown of={query}>
         {(pause) => (pause.paused
           ? <Review cluster={cluster} pause={pause} />
           : <Blank title={t('resume.running')}><p>{t('resume.ownPauses')}</p><a href={href(['c', cluster.id])}>{t('place.overview')}</a></Blank>)}

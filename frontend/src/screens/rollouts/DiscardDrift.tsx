@@ -12,7 +12,7 @@ export default function DiscardDrift({ cluster, id, name }: { cluster: Cluster; 
     <ReviewUndo
       cluster={cluster} back={href(['c', cluster.id, 'drift'])} action={t('promoted.discard.confirm')}
       title={t('promoted.discard.title', { name })} help={t('promoted.discard.help')} done={t('promoted.discard.done', { name })}
-      failures={{ 404: t('promoted.discard.older'), 410: t('promoted.discard.missing') }}
+      failures={{ 410: t('promoted.discard.missing') }}
       send={(body, options) => api.discardDrift(cluster.id, { body: { ...body, target_id: id } }, options)}
     />
   )

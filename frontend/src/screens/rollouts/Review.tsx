@@ -1,4 +1,4 @@
-// What the reviews of a promotion, an upgrade and a rollback share.
+// What the reviews of a promotion, an upgrade and a revert share.
 import { Button, Loader, TextInput } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
 import { isOpen } from '../../api/rollouts'
@@ -29,6 +29,8 @@ export function candidatesOf({ rollout, clusters }: Omit<ReviewProps, 'onClose'>
     if (!cluster) return { target, name: target.name, obstacle: t('cluster.gone') }
     const { name } = cluster
     if (!cluster.signed_in_as) return { target, name, obstacle: t('rollout.signedOut') }
+    if (cluster.unsupported && rollout.source) return { target, name, obstacle: `${t('unsupported.first')}.` }
+    if (cluster.unsupported?.remote_upgrade === false) return { target, name, obstacle: t('unsupported.onHosts') }
     return may(cluster, role) ? { target, name, cluster } : { target, name, obstacle: t('rollout.forbidden', { role: roleName(role) }) }
   })
 }

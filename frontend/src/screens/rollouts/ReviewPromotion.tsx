@@ -12,7 +12,7 @@ import { planCopyBack } from './copyBack'
 import { crossCheck, resumed, withReview, withUntested } from './deselected'
 import { exportSource, loadExport, missingVariables, planMerge, storeCopy } from './merge'
 import { defaultOptions, OptionInputs, SourceText } from './Options'
-import { isOlder, promotedRevision, promotionStep } from './promotion'
+import { promotedRevision, promotionStep } from './promotion'
 import { rehearsalGate } from './rehearsalGate'
 import { candidatesOf, once } from './Review'
 import type { Answers } from './review/answers'
@@ -90,7 +90,7 @@ function Review({ rollout, source, clusters, exported, title, back, store, child
     const target = rollout.targets.find((one) => one.cluster === id)
     if (!target || target.changed) return emptyPlan(t('rollout.verifyOnly'))
     const { plan, request } = await prepare(id, answers, signal)
-    if (!isOlder(plan) && await promotedRevision(rollout, target) !== undefined) return emptyPlan(t('rollout.verifyOnly'))
+    if (await promotedRevision(rollout, target) !== undefined) return emptyPlan(t('rollout.verifyOnly'))
     const newer = all.find((other) => Date.parse(other.created) > Date.parse(rollout.created) && other.targets.some((one) => one.cluster === id && isRevertible(one)))
     const warnings = [...(newer ? [t('rollout.newer', { name: newer.name })] : []), ...plan.warnings ?? []]
     return { ...plan, request, missing: await missingVariables(id, plan, exported, source.keys, answers), warnings }

@@ -1,8 +1,6 @@
 // The review of a revert, which undoes a promotion and retains later changes.
-import { Button } from '@mantine/core'
 import { useQueryClient } from '@tanstack/react-query'
-import { type ReactNode, useState } from 'react'
-import { problemOf } from '../../api/http'
+import type { ReactNode } from 'react'
 import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
 import { isRevertible } from '../../api/rollouts'
@@ -16,25 +14,20 @@ import { candidatesOf } from './Review'
 import { mergeAnswers } from './review/answers'
 import { emptyPlan, type Entry, type Planned, type Planner } from './review/plans'
 import { ReviewPage } from './review/ReviewPage'
-import { ReviewRollback } from './ReviewRollback'
 import { startRun } from './runs'
 
 export function ReviewRevert({ rollout, clusters }: { rollout: Rollout; clusters: Cluster[] }): ReactNode {
   const queries = useQueryClient()
-  const [older, setOlder] = useState<string[]>([])
-  const [rollingBack, setRollingBack] = useState(false)
   const back = href(['rollouts', rollout.id])
   const candidates = candidatesOf({ rollout, clusters }, 'developer', isRevertible).map((one) => ({ ...one, target: { ...one.target, deselected: [] } }))
   const planner: Planner = async ({ id }, answers, signal) => {
     const target = rollout.targets.find((one) => one.cluster === id)
     const revision = target && await promotedRevision(rollout, target)
     if (revision === undefined) return emptyPlan(t('rollout.noChanges'))
+    // A promotion that an earlier release has stored can have several revisions, and a revert undoes one.
+    if (target?.before !== revision - 1) throw new Error(t('rollout.revert.several', { revision: target?.before ?? 0 }))
     const body: RevertRequest = { revision, answers: mergeAnswers(answers), dry_run: true }
-    // A promotion to an older release can have two revisions, and a revert undoes one.
-    const plan = revision - 1 === target?.before && await api.revert(id, { body }, { signal }).catch(ifUnsupported)
-    if (plan) return { ...plan, note: t('rollout.noChanges') }
-    setOlder((now) => [...now, id])
-    throw new Error(t('rollout.revert.older'))
+    return { ...await api.revert(id, { body }, { signal }), note: t('rollout.noChanges') }
   }
   const confirm = (chosen: Planned[], others: Entry[]) => {
     startRun(rollout, queries, async (progress) => {
@@ -46,22 +39,7 @@ export function ReviewRevert({ rollout, clusters }: { rollout: Rollout; clusters
     })
     replace(back)
   }
-  const fallback = () => older.length > 0 && <Button onClick={() => setRollingBack(true)}>{t('rollout.rollBack')}</Button>
-  return (
-    <>
-      <ReviewPage
-        title={t('rollout.revert.title', { name: rollout.name })} subtitle={t('rollout.revert.help')} back={back} candidates={candidates} planner={planner} onConfirm={confirm}
-        aside={fallback}
-      />
-      {rollingBack && <ReviewRollback rollout={rollout} clusters={clusters} only={older} onClose={() => replace(back)} />}
-    </>
-  )
-}
-
-/** An older release responds with 404, and a partly upgraded cluster with 422. */
-function ifUnsupported(error: unknown): undefined {
-  if (![404, 422].includes(problemOf(error).status)) throw error
-  return undefined
+  return <ReviewPage title={t('rollout.revert.title', { name: rollout.name })} subtitle={t('rollout.revert.help')} back={back} candidates={candidates} planner={planner} onConfirm={confirm} />
 }
 
 /** Safe to repeat after a lost response: the second plan is empty. */

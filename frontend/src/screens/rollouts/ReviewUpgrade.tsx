@@ -2,7 +2,7 @@
 import { Button } from '@mantine/core'
 import { useMutation, useQueries, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
-import { InterruptChoice, UnknownWork } from '../../shared/nodes/Work'
+import { InterruptChoice } from '../../shared/nodes/Work'
 import { Failed } from '../../shared/ui/states'
 import { chooseBinaries } from '../../shared/upgrade/binaries'
 import { t } from '../../text'
@@ -44,7 +44,7 @@ export function ReviewUpgrade(props: ReviewProps) {
       {rows.map((row) => (
         <ReviewSection key={row.candidate.target.cluster} of={row.candidate} loading={row.loading} obstacle={row.obstacle}>
           {row.candidate.target.changed && <p>{t('rollout.checkOnly')}</p>}
-          {row.cluster && !row.candidate.target.changed && <UnknownWork cluster={row.cluster.id} />}
+          {row.cluster?.unsupported && <div className="box warn">{t('unsupported.next', { next: row.cluster.unsupported.next, version: row.cluster.unsupported.version })} {t('unsupported.work')}</div>}
           {row.members.map((one) => <div key={one.id}><strong>{one.name}</strong> {one.version} · {one.platform} {one.obstacle && <span className="bad">{one.obstacle}</span>}</div>)}
         </ReviewSection>
       ))}

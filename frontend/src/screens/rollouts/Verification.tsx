@@ -73,7 +73,7 @@ export function Unverified({ rollout }: { rollout: Rollout }): ReactNode {
   return (
     <div className={`box ${failed.length > 0 ? 'bad' : 'warn'} row wrap`} role="status">
       <span className="grow">{failed.length > 0 && t('rollout.unverified.failed', names(failed))} {others.length > 0 && t('rollout.unverified', names(others))}</span>
-      {waiting.some((one) => one.reason !== 'nothing_to_count' && one.reason !== 'older_release') && <Button variant="default" onClick={() => resumeWaves(rollout, queries)}>{t('rollout.verifyAgain')}</Button>}
+      {waiting.some((one) => one.reason !== 'nothing_to_count') && <Button variant="default" onClick={() => resumeWaves(rollout, queries)}>{t('rollout.verifyAgain')}</Button>}
       <Button variant={failed.length > 0 ? 'default' : 'filled'} onClick={() => resumeWaves(rollout, queries, waiting.map((one) => one.cluster))}>{t('rollout.accept')}</Button>
     </div>
   )

@@ -67,11 +67,7 @@ it('asks about a deselected creation without listing its fields', () => {
   const plan = { ...emptyPlan(''), items: [creation, { ...creation, id: 'channel/new/service', field: 'service' }] }
   const [west] = crossCheck([{ id: 'west', name: 'west', target, cluster: { id: 'west' } as Cluster, answers: initialAnswers(), busy: false, excluded: false, plan }], [north, target])
   expect(west?.plan).toMatchObject({ items: [{ action: 'conflict' }], warnings: ['No earlier wave runs these changes: Channel new.'] })
-  expect(choicesOf(creation, 'test', false)).toContainEqual(['keep', 'Do not create'])
-})
-
-it('does not offer a rename to an older release', () => {
-  expect(choicesOf({ ...creation, op: 'rename', field: 'name' }, 'test', true).map(([value]) => value)).toEqual(['keep', 'skip'])
+  expect(choicesOf(creation, 'test')).toContainEqual(['keep', 'Do not create'])
 })
 
 it('does not store an answer that depends on an entered value', async () => {

@@ -1,5 +1,5 @@
 // Has a cluster count the calls, runs and records that its promotion affects. The cluster computes the result.
-import { call, problemOf } from '../../api/http'
+import { call } from '../../api/http'
 import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
 import { isOpen } from '../../api/rollouts'
@@ -14,7 +14,7 @@ const pollMs = 3_000
 const graceMs = 15_000
 
 /** For these reasons, the cluster's message would only repeat the page's text and counts. */
-const explained = new Set(['calls_failed', 'no_calls', 'nothing_to_count', 'older_release', 'silent', 'earlier_unverified'])
+const explained = new Set(['calls_failed', 'no_calls', 'nothing_to_count', 'silent', 'earlier_unverified'])
 
 const maxCalls = 20
 /** What holds the rollout comes first, and what was merely idle last. */
@@ -29,7 +29,7 @@ export const earlierFailures = (calls: VerifiedCalls[], own: number | undefined)
 export async function verify(progress: Progress, cluster: string, signal: AbortSignal): Promise<void> {
   const { revision, wave, result: earlier, untested: retained = [] } = progress.target(cluster)
   const counted = await count(progress, cluster, signal)
-  const { result, reason = counted.counts_work ? undefined : 'calls_only', detail, items, revision: verified } = counted.result === 'passed' && retained.length > 0
+  const { result, reason, detail, items, revision: verified } = counted.result === 'passed' && retained.length > 0
     ? { ...counted, result: 'not_verified', reason: 'retained', detail: retained.join(', ') }
     : counted
   const inherited = progress.target(cluster).inherited === true || earlierFailures(items, revision).length > 0
@@ -59,8 +59,7 @@ export async function accept(progress: Progress, cluster: string): Promise<void>
     const to = (await call<List<Cluster>>('clusters')).items.find((one) => one.id === cluster)
     if (to && revision) await api.acceptRevision(cluster, { body: { revision } }, { headers: confirmed(to) })
   } catch (error) {
-    // An older release lacks the route.
-    if (problemOf(error).status !== 404) await progress.set(cluster, { reason: undefined, detail: t('rollout.accept.failed', { why: messageOf(error) }) })
+    await progress.set(cluster, { reason: undefined, detail: t('rollout.accept.failed', { why: messageOf(error) }) })
   }
   await progress.set(cluster, { state: 'done' })
 }

@@ -1,5 +1,4 @@
 // The health check that each cluster must pass after an upgrade.
-import { clusterHealth } from '../../api/findings'
 import * as api from '../../api/operations'
 import type { Finding, RolloutTarget, Status } from '../../api/types'
 import { titleOf } from '../../shared/health/describe'
@@ -11,18 +10,19 @@ const pollMs = 1_000
 /** The least time for a cluster to settle after its change, and to respond again after a gap. */
 const minGraceMs = 15_000
 
+const findingsOf = (status: Status) => status.health?.findings ?? []
 const keyOf = (finding: Finding) => `${finding.severity} ${finding.rule} ${finding.kind}/${finding.name}`
 
 /** The findings that a cluster has now. They do not count against a later change. */
 export async function baselineOf(cluster: string): Promise<string[]> {
-  const { findings } = clusterHealth(await api.status(cluster))
+  const findings = findingsOf(await api.status(cluster))
   // A critical finding that becomes a warning is no regression.
   return [...new Set(findings.flatMap((one) => [keyOf(one), keyOf({ ...one, severity: 'warning' })]))]
 }
 
 /** Why the cluster is not healthy; undefined if it is. */
 function regression(status: Status, { baseline = [] }: RolloutTarget): string | undefined {
-  const added = clusterHealth(status).findings.filter((one) => !baseline.includes(keyOf(one)))
+  const added = findingsOf(status).filter((one) => !baseline.includes(keyOf(one)))
   if (added.length > 0) return added.slice(0, 3).map(titleOf).join('; ')
   return status.level ? undefined : t('rollout.outOfSync')
 }

@@ -36,15 +36,16 @@ export class Postponed extends Error {}
 
 /** Whether a cluster could not be asked, as opposed to rejecting the request. */
 export function isUnavailable(error: unknown): boolean {
-  return ['unreachable', 'timeout', 'unavailable', 'signed_out', 'unauthorized', 'vault_locked'].includes(problemOf(error).code)
+  return ['unreachable', 'timeout', 'unavailable', 'signed_out', 'unauthorized', 'vault_locked', 'unsupported_release'].includes(problemOf(error).code)
 }
 
 const isUnreachable = (error: unknown): boolean => ['unreachable', 'timeout'].includes(problemOf(error).code)
 
 /** The error with the causes that the server lists. A network error is translated. */
 export function messageOf(error: unknown): string {
-  const { detail, diagnosis, title, errors = [], messages = [] } = problemOf(error)
+  const { code, detail, diagnosis, title, errors = [], messages = [] } = problemOf(error)
   if (isUnreachable(error)) return [t('rollout.unreachable'), causeText(diagnosis)].filter(Boolean).join(' ')
+  if (code === 'unsupported_release') return causeText(diagnosis) ?? title
   return [detail ?? title, ...errors.slice(0, 5).map((one) => [pointerLabel(one.pointer), readable(one.message)].filter(Boolean).join(': ')), ...messages.slice(0, 5).map((one) => `${one.file}:${one.line}: ${one.text}`)].join('; ')
 }
 

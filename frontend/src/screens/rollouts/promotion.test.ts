@@ -78,7 +78,6 @@ it.each<[string, Scenario, string]>([
   ['a lost response does not skip the gate', { error: [502, 'unreachable'], result: 'failed' }, 'failed revertible'],
   ['a request that may still arrive stops the rollout', { error: [504, 'timeout'], commits: false }, 'applying revertible'],
   ['an earlier request that arrives during the retry is verified', { stored: { state: 'applying', before: 4 }, error: [409, 'conflict'], result: 'failed' }, 'failed revertible'],
-  ['half a copy to an older release can be undone', { plan: { risks: [{ code: 'older_release', message: '' }] }, error: [424, 'partly_applied'] }, 'failed revertible'],
 ])('%s', async (_, scenario, want) => {
   expect(await run(scenario)).toBe(want)
 })

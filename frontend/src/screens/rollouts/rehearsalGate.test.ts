@@ -43,7 +43,6 @@ const [continues, stops] = ['done done, 1 merged', 'stopped pending, 0 merged']
 it.each<[string, Rehearsal | [number, string], Rehearsal | undefined, string]>([
   ['equal messages continue', equal, undefined, continues],
   ['a cluster without samples continues', { ...equal, verdict: 'not_rehearsed', total: 0, equal: 0 }, undefined, continues],
-  ['an older cluster continues', [404, 'not_found'], undefined, continues],
   ['a user without the content permission continues', [403, 'forbidden'], undefined, continues],
   ['messages that were compared only up to a write stop', partial, undefined, stops],
   ['messages that need reads stop', { ...equal, verdict: 'not_rehearsed', equal: 0, not_rehearsed: 2 }, undefined, stops],

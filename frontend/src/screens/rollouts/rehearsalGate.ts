@@ -1,6 +1,6 @@
 // Rehearses a promotion just before it changes a cluster. Only the verdict and counts are stored.
 import type { MergeRequest, Rehearsal } from '../../api/types'
-import { rehearse, Unsupported } from '../../shared/rehearsal/run'
+import { Forbidden, rehearse } from '../../shared/rehearsal/run'
 import { hasDifferences, isPartial, summaryOnly } from '../../shared/rehearsal/verdict'
 import { same } from '../../shared/values/diff'
 import { isUnavailable, messageOf, type Progress } from './progress'
@@ -42,7 +42,7 @@ export function rehearsalGate(cluster: string, { withoutReads, confirmed }: Deci
     try {
       result = await rehearse(cluster, { merge, without_reads: withoutReads }, signal, report)
     } catch (error) {
-      if (error instanceof Unsupported) return progress.set(cluster, { state: 'pending', rehearsal_skipped: error.reason })
+      if (error instanceof Forbidden) return progress.set(cluster, { state: 'pending', rehearsal_skipped: 'forbidden' })
       const postponed = signal.aborted || isUnavailable(error)
       await progress.set(cluster, postponed ? { state: 'pending', rehearsal: undefined } : { state: 'stopped', rehearsal: undefined, detail: messageOf(error) })
       throw postponed ? error : new Stopped()

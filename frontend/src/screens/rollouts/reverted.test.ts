@@ -2,7 +2,6 @@ import { QueryClient } from '@tanstack/react-query'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { isRevertible, rolloutsKey } from '../../api/rollouts'
 import type { Rollout } from '../../api/types'
-import { summarize } from '../../shared/drift/drift'
 import { recordReverts } from './reverted'
 import { summaryOf } from './summary'
 
@@ -14,18 +13,14 @@ const promotion = (id: string, revision: number, clusters: string[]): Rollout =>
 it('records the reverts that clusters report, and leaves the other promotions', async () => {
   vi.stubGlobal('fetch', (path: string, { body }: RequestInit) => {
     if (path.includes('/offline/')) return Promise.reject(new Error('offline'))
-    const text = typeof body === 'string' ? body : JSON.stringify(path.includes('/older/') ? {} : { reverted: [2, 4] })
+    const text = typeof body === 'string' ? body : JSON.stringify(path.includes('/unchanged/') ? {} : { reverted: [2, 4] })
     return Promise.resolve(new Response(text, { headers: { 'Content-Type': 'application/json' } }))
   })
   onTestFinished(() => void vi.unstubAllGlobals())
   const queries = new QueryClient()
-  queries.setQueryData(rolloutsKey, [promotion('first', 2, ['north', 'south']), promotion('second', 4, ['offline', 'older', 'north']), promotion('third', 6, ['north'])])
-  await recordReverts(queries, ['offline', 'older', 'north', 'south'])
+  queries.setQueryData(rolloutsKey, [promotion('first', 2, ['north', 'south']), promotion('second', 4, ['offline', 'unchanged', 'north']), promotion('third', 6, ['north'])])
+  await recordReverts(queries, ['offline', 'unchanged', 'north', 'south'])
   const stored = queries.getQueryData<Rollout[]>(rolloutsKey) ?? []
   expect(stored.map((one) => summaryOf(one, false))).toEqual(['reverted', 'reverting', 'done'])
   expect(stored.map((one) => one.targets.filter(isRevertible).length)).toEqual([0, 2, 1])
-})
-
-it('counts no local change of a source whose only promotion was reverted on an older release', () => {
-  expect(summarize({ revision: 3, promotions: [], items: [{ source: 'test', kind: 'cache', name: 'prices', op: 'update', target_id: 'a' }] }).changed).toBe(0)
 })

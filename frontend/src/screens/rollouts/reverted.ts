@@ -1,6 +1,7 @@
 // Records in the stored promotions what was reverted elsewhere: under Drift or History, or with a command.
 import { type QueryClient, useQuery } from '@tanstack/react-query'
 import * as api from '../../api/operations'
+import { isReadable } from '../../api/reachability'
 import { currentRuns } from '../../api/rolloutRuns'
 import { isRevertible, rolloutsQuery } from '../../api/rollouts'
 import type { Cluster, Rollout, RolloutTarget } from '../../api/types'
@@ -27,6 +28,6 @@ async function recordRevertsOf(queries: QueryClient, cluster: string): Promise<v
 
 /** Asks the available clusters again whenever `view` changes. */
 export function useRecordedReverts(clusters: readonly Cluster[], view: string): void {
-  const ids = clusters.filter((one) => one.state === 'up' && !!one.signed_in_as).map((one) => one.id)
+  const ids = clusters.filter(isReadable).map((one) => one.id)
   useQuery({ queryKey: ['recorded reverts', ids, view], staleTime: 0, gcTime: 0, queryFn: ({ client }) => recordReverts(client, ids).then(() => null) })
 }

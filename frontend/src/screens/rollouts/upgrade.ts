@@ -2,7 +2,7 @@
 import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
 import type { Cluster, ClusterUpgrade } from '../../api/types'
-import { interruptField, itemText } from '../../shared/nodes/runningWork'
+import { itemText } from '../../shared/nodes/runningWork'
 import type { ChosenBinary } from '../../shared/upgrade/binaries'
 import { type Key, t } from '../../text'
 import { isUnavailable, type Progress, wait } from './progress'
@@ -27,7 +27,8 @@ export const upgradeStep = (cluster: Cluster, interrupt: boolean): Step => async
   if (!ours) {
     await progress.set(cluster.id, { state: 'pending' })
     const binaries = await upload(progress, cluster.id, signal)
-    const body = { binaries, ...await interruptField(cluster.id, interrupt) }
+    // An unsupported release always interrupts, and rejects the field.
+    const body = { binaries, ...(interrupt && !cluster.unsupported && { interrupt }) }
     signal.throwIfAborted()
     await progress.set(cluster.id, { state: 'applying', upgrade: found.id, detail: undefined })
     await api.beginClusterUpgrade(cluster.id, { body }, { headers: confirmed(cluster) })

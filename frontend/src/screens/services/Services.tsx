@@ -1,7 +1,6 @@
 // The services with what runs and how it does, live, over all nodes.
 import { Button } from '@mantine/core'
 import { use, useMemo, useState } from 'react'
-import { failedOf } from '../../api/failed'
 import { handOver, useDropped } from '../../api/files'
 import { useServices, useStats } from '../../api/queries'
 import { may } from '../../api/role'
@@ -101,7 +100,7 @@ function columnsOfServices(cluster: Cluster, packages: string[], complete: boole
   ]
 }
 
-const failed = (row: Row) => row.live && failedOf(row.live.recent)
+const failed = (row: Row) => row.live?.recent.failed
 
 function Health({ row }: { row: Row }) {
   if (!row.enabled) return <span className="quiet">{t('service.disabled')}</span>

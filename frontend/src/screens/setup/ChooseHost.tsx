@@ -2,7 +2,6 @@
 import { Button, Checkbox, Loader, Textarea, TextInput } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import { useState } from 'react'
-import { problemOf } from '../../api/http'
 import type { Cluster, SetupHost, WaitingHost } from '../../api/types'
 import { ShellLine } from '../../shared/ui/CopyCommand'
 import { Failed } from '../../shared/ui/states'
@@ -25,7 +24,7 @@ export function ChooseHost({ link, via, onLink, onChoose }: { link: string; via:
           label={t('setup.link')} placeholder="signalbox://setup?…" minRows={3} autoFocus value={link} spellCheck={false} styles={{ input: { fontFamily: 'var(--sb-mono)' } }}
           onChange={(event) => { onLink(event.currentTarget.value); connect.reset() }}
         />
-        {connect.isError && (via && problemOf(connect.error).status === 404 ? <div className="box bad" role="alert">{t('setup.via.older')}</div> : <Failed error={connect.error} />)}
+        {connect.isError && <Failed error={connect.error} />}
         <div className="row"><Button type="submit" loading={connect.isPending} disabled={link.trim() === ''}>{t('setup.continue')}</Button></div>
       </form>
       {!via && <Discovered onChoose={onChoose} />}

@@ -24,7 +24,7 @@ interface Props {
   via: Cluster | undefined
   preset: Plan
   onBack: () => void
-  onAnother: (cluster: string, upgradeKeys: string) => void
+  onAnother: (cluster: string) => void
 }
 
 /** Scrolls an element into view when it appears; the form can be submitted with its end off-screen. */
@@ -35,7 +35,7 @@ export function Configure({ link, host, clusters, via, preset, onBack, onAnother
   const [plan, setPlan] = useState<Plan>(via ? { ...preset, action: joins(preset) ? preset.action : 'join', cluster: via.id } : { ...preset, cluster: joinable.find((one) => one.id === preset.cluster)?.id ?? '' })
   const { setUp, uploaded } = useSetUp(link, host, joinable, via)
   const typed = useTypedName(plan.action === 'replace' ? joinable.find((one) => one.id === plan.cluster) : undefined)
-  if (setUp.data) return <Result done={setUp.data} restored={plan.action === 'restore'} clusters={clusters} onAnother={(cluster) => onAnother(cluster, plan.settings.upgrade_keys ?? '')} />
+  if (setUp.data) return <Result done={setUp.data} restored={plan.action === 'restore'} clusters={clusters} onAnother={onAnother} />
   const fields = { plan, host, change: (change: Partial<Plan>) => setPlan({ ...plan, ...change }) }
   const wrongPassphrase = setUp.isError && problemOf(setUp.error).errors?.[0]?.pointer === '/setup/passphrase'
   const error = setUp.isError ? problemOf(setUp.error).detail ?? '' : ''

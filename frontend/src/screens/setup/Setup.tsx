@@ -22,8 +22,8 @@ export default function Setup({ clusters, query }: { clusters: Cluster[]; query:
   const forwarders = clusters.filter((one) => may(one, 'admin'))
   const [viaId, setViaId] = useState(forwarders.find((one) => one.id === query.cluster && one.url?.startsWith('ssh://'))?.id ?? direct)
   const via = isNodeConsole ? clusters[0] : clusters.find((one) => one.id === viaId)
-  const addAnother = (cluster: string, upgradeKeys: string) => {
-    setPreset({ ...emptyPlan, action: 'join', cluster, settings: { upgrade_keys: upgradeKeys } }) // an earlier release does not pass its keys on
+  const addAnother = (cluster: string) => {
+    setPreset({ ...emptyPlan, action: 'join', cluster })
     setLink('')
     setChosen(undefined)
   }

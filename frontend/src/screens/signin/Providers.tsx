@@ -21,7 +21,7 @@ export function Providers({ cluster }: { cluster: Cluster }) {
     queryFn: ({ signal }) => api.listIdentityProviders(cluster.id, {}, { signal }),
   })
   const all = providers.data?.items ?? []
-  // An older release has no such route, and the page already reports a cluster that is down.
+  // A release without this route needs a sign-in for its upgrade. The page already reports a cluster that is down.
   if (providers.isError && cluster.state === 'up' && problemOf(providers.error).status !== 404) return <Failed error={providers.error} />
   if (all.length === 0) return null
   return (

@@ -29,7 +29,7 @@ export function Dictionaries({ cluster }: { cluster: Cluster }) {
   const save = (name: string, format: string) => saveFile(`${fileName(name)}.${format}`, api.exportDictionary.request(cluster.id, { name, format }), t('action.save')).catch(notifyFailure)
   const make = writes && <Button component="a" href={href(['c', cluster.id, 'new', 'dictionary'])} data-new>{t('dictionary.new')}</Button>
   return (
-    <Shown of={all} isNew>
+    <Shown of={all}>
       {(list) => (list.length === 0 ? <Blank icon={BookOpen} title={t('dictionary.none')}><p className="quiet">{t('dictionary.help')}</p>{make}</Blank> : (
         <>
           <table className="plain" aria-label={t('dictionary.title')}>

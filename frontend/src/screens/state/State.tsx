@@ -48,7 +48,7 @@ function Entries({ cluster, prefix }: { cluster: Cluster; prefix: string }) {
         <Prefix key={prefix} prefix={prefix} put={(next) => replace(href(['c', cluster.id, 'state'], { prefix: next }))} />
         {rows.length > 0 && add}
       </div>
-      <Shown of={entries} isNew>
+      <Shown of={entries}>
         {() => (
           <div className="filling">
             <DataTable

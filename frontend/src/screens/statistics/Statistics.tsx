@@ -43,7 +43,7 @@ export default function StatisticsScreen({ cluster, route: { query } }: { cluste
         {query.name && <button type="button" className="chip" aria-pressed onClick={() => put({ name: undefined })}>{query.name} ✕</button>}
       </FilterBar>
       <Tabs label={t('statistics.scope')} now={scope} tabs={scopes.map((one) => [one, t(`statistics.scope.${one}`)])} onTab={(next) => put({ scope: next, name: undefined })} />
-      <Shown of={figures} isNew>{(data) => <Figures key={scope} cluster={cluster} scope={scope} name={query.name} compare={compare} range={range} onRange={onRange} data={data} pick={(name) => href(['c', cluster.id, 'statistics'], { ...query, name })} />}</Shown>
+      <Shown of={figures}>{(data) => <Figures key={scope} cluster={cluster} scope={scope} name={query.name} compare={compare} range={range} onRange={onRange} data={data} pick={(name) => href(['c', cluster.id, 'statistics'], { ...query, name })} />}</Shown>
     </div>
   )
 }

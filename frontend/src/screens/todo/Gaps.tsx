@@ -1,7 +1,6 @@
 // The clusters whose list is missing or incomplete, with the findings that hint at open items.
 import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
-import { clusterHealth } from '../../api/findings'
 import type { ClusterTodo } from '../../api/todo'
 import type { Finding } from '../../api/types'
 import { StartButton } from '../../shared/demo/local'
@@ -15,9 +14,9 @@ import { t } from '../../text'
 const needPerson = new Set(['unresolved', 'unknown_outcome', 'workflow_parked', 'workflow_failed', 'workflow_paused', 'input_changed', 'paused'])
 
 function knownFindings({ cluster, items, current }: ClusterTodo): Finding[] {
-  const status = cluster.status?.status
-  if (!status || !cluster.signed_in_as || current || items.length > 0) return []
-  return clusterHealth(status).findings.filter((one) => needPerson.has(one.condition))
+  const health = cluster.status?.status.health
+  if (!health || !cluster.signed_in_as || cluster.unsupported || current || items.length > 0) return []
+  return health.findings.filter((one) => needPerson.has(one.condition))
 }
 
 export function Gaps({ lists }: { lists: ClusterTodo[] }): ReactNode {

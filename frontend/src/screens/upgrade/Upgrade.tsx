@@ -5,8 +5,7 @@ import { useState } from 'react'
 import * as api from '../../api/operations'
 import { confirmed, may } from '../../api/role'
 import type { Cluster, UpgradeBinary, UpgradeMember } from '../../api/types'
-import { interruptField } from '../../shared/nodes/runningWork'
-import { InterruptChoice, UnknownWork } from '../../shared/nodes/Work'
+import { InterruptChoice } from '../../shared/nodes/Work'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { PageHeader } from '../../shared/ui/PageHeader'
@@ -81,8 +80,8 @@ function Release({ cluster, members }: { cluster: Cluster; members: UpgradeMembe
     onSettled: () => setProgress(''),
   })
   const begin = useMutation({
-    mutationFn: async () => {
-      const body = { binaries: binaries.map((one) => one.sha256), ...await interruptField(cluster.id, interrupt) }
+    mutationFn: () => {
+      const body = { binaries: binaries.map((one) => one.sha256), ...(interrupt && { interrupt }) }
       return api.beginClusterUpgrade(cluster.id, { body }, { headers: confirmed(cluster) })
     },
     onSuccess: (now) => queries.setQueryData(upgradeKey(cluster.id), now),
@@ -93,12 +92,12 @@ function Release({ cluster, members }: { cluster: Cluster; members: UpgradeMembe
   const action = t('upgrade.begin', { n: members.length })
   return (
     <Panel title={t('upgrade.release')}>
+      {cluster.unsupported && <div className="box warn">{t('unsupported.next', { next: cluster.unsupported.next, version: cluster.unsupported.version })}</div>}
       <p className="quiet">{t('upgrade.release.help')}</p>
       <dl className="facts">
         {platforms.map((platform) => <Platform key={platform} name={platform} binary={binaries.find((one) => one.platform === platform)} />)}
       </dl>
-      <UnknownWork cluster={cluster.id} />
-      <InterruptChoice checked={interrupt} onChange={setInterrupt} />
+      {cluster.unsupported ? <p>{t('unsupported.work')}</p> : <InterruptChoice checked={interrupt} onChange={setInterrupt} />}
       {upload.isError && <Failed error={upload.error} />}
       <div className="row wrap" style={{ marginTop: 'var(--sb-3)' }}>
         <Button variant="default" loading={progress !== ''} disabled={blocked} onClick={() => upload.mutate()}>{t('upgrade.choose')}</Button>

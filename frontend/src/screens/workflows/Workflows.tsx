@@ -29,7 +29,7 @@ function Overview({ cluster, query }: { cluster: Cluster; query: Route['query'] 
       <PageHeader title={t('place.workflows')} help={t('workflows.help')} command={!!workflows.data?.length && { cluster, words: listCommand(filter) }}>
         {!!workflows.data?.length && create}
       </PageHeader>
-      <Shown of={workflows} isNew>
+      <Shown of={workflows}>
         {(all) => (all.length === 0 ? (
           <Blank icon={ListChecks} title={t('workflows.empty')}>
             <p className="quiet">{t('workflows.empty.help')}</p>

@@ -54,8 +54,7 @@ export function Activity({ cluster, kind, name, children }: Props) {
         <>
           {kind === 'job' && <p className="quiet small">{t('objects.jobTraffic', { service: subject })}</p>}
           <TrafficCharts cluster={cluster} scope={scope} name={subject} range={range} onRange={onRange} height={140} />
-          {/* A cluster of an earlier release ignores the filter job. */}
-          <RecentMessages cluster={cluster} filter={{ [scope]: subject, ...(kind === 'job' && { job: name, transport: 'scheduler' }) }} />
+          <RecentMessages cluster={cluster} filter={{ [scope]: subject, ...(kind === 'job' && { job: name }) }} />
         </>
       )}
     </div>

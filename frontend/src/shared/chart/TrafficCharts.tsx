@@ -24,7 +24,7 @@ interface Props extends FiguresQuery {
 export function TrafficCharts(props: Props) {
   const figures = useFigures(props.cluster.id, props)
   usePlot() // loads in parallel with the data
-  return <div className="chart-traffic"><Shown of={figures} isNew>{(data) => <Charts {...props} data={data} />}</Shown></div>
+  return <div className="chart-traffic"><Shown of={figures}>{(data) => <Charts {...props} data={data} />}</Shown></div>
 }
 
 const count = (value: number) => number(value)

@@ -21,7 +21,7 @@ export function ConnectionState({ cluster, name }: { cluster: Cluster; name: str
   )
 }
 
-/** The error of a connection that has recovered. Earlier releases report only the time of the recovery. */
+/** The error of a connection that has recovered. */
 export function LastError({ connection }: { connection: Connection }) {
-  return <>{t('objects.lastError')} <Ago at={connection.error_at ?? connection.since} />: <span title={connection.error}>{causeText(connection.cause) ?? connection.error}</span></>
+  return <>{t('objects.lastError')} <Ago at={connection.error_at} />: <span title={connection.error}>{causeText(connection.cause) ?? connection.error}</span></>
 }

@@ -8,8 +8,8 @@ export const fetchDrift = (cluster: string, signal: AbortSignal): Promise<DriftR
 
 export const summaryShape = z.object({
   at: z.iso.datetime(),
-  /** Newest first. Null if the cluster's release does not record promotions. */
-  promotions: z.nullable(z.array(z.object({ source: z.string(), source_name: z.string(), source_revision: z.number() }))),
+  /** Newest first. */
+  promotions: z.array(z.object({ source: z.string(), source_name: z.string(), source_revision: z.number() })),
   /** The number of definitions and packages with local changes. */
   changed: z.number(),
 })
@@ -33,17 +33,15 @@ export function byObject(items: readonly DriftItem[]): ChangedObject[] {
   return [...groups.values()]
 }
 
-export function summarize(drift: DriftReport | undefined): Summary {
-  // An older release also lists what was retained when a source's only promotion was reverted.
-  const items = drift?.items.filter((item) => drift.promotions.some((one) => one.source === item.source)) ?? []
+export function summarize({ promotions, items }: DriftReport): Summary {
   return {
     at: new Date().toISOString(),
-    promotions: drift?.promotions.map(({ source, source_name = '', source_revision = 0 }) => ({ source, source_name, source_revision })) ?? null,
+    promotions: promotions.map(({ source, source_name = '', source_revision = 0 }) => ({ source, source_name, source_revision })),
     changed: byObject(items).length,
   }
 }
 
-/** A cluster's ID is the fingerprint of its first CA, which earlier releases do not report. */
+/** A cluster's ID is the fingerprint of its first CA. Until its status has been read, the current CA stands in. */
 const sourceId = (cluster: Cluster): string => cluster.status?.status.cluster_id ?? cluster.fingerprint.replace('sha256:', '')
 
 /** The saved clusters that have a source's ID. A cluster restored from a backup shares the ID of the original. */

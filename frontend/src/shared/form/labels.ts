@@ -75,7 +75,7 @@ export function helpOf({ help = '', typeHelp: byType }: Field, spec: unknown): s
   return Object.entries(byType.variants).find(([types]) => types.split(',').includes(type))?.[1] ?? byType.variants['*'] ?? help
 }
 
-/** The types that a reference is offered; undefined if all suit it, or the cluster's release does not say. */
+/** The types that a reference is offered; undefined if all suit it. */
 export function suitableTypes({ refTypes, typeField }: Field, spec: unknown): string[] | undefined {
   return refTypes?.[String(typeField && (getAt(spec, [typeField.name]) ?? typeField.default))] ?? refTypes?.['*']
 }

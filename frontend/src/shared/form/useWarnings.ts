@@ -16,7 +16,7 @@ export interface WarningGate {
 /** `open` plans when the dialog opens; `confirm` waits for the first attempt to save, which suits a change that is being typed. */
 type When = 'open' | 'confirm'
 
-/** A plan that fails has no warnings: the save reports the error, or the node's release cannot plan this change. */
+/** A plan that fails has no warnings, because the save reports the error. */
 export function useWarnings(key: readonly unknown[], load: (signal: AbortSignal) => Promise<string[]>, when: When): WarningGate {
   const query = useQuery({ queryKey: ['warnings', ...key], queryFn: ({ signal }) => load(signal).catch((): string[] => []), enabled: when === 'open', gcTime: 0, staleTime: Infinity })
   const [checking, setChecking] = useState(false)

@@ -1,9 +1,9 @@
 import { use } from 'react'
-import { clusterHealth, severityOf } from '../../api/findings'
-import { stateWithoutHealth } from '../../api/reachability'
+import { severityOf } from '../../api/findings'
+import { stateOf } from '../../api/reachability'
 import type { Cluster, Finding, Status } from '../../api/types'
 import { t } from '../../text'
-import { severityTone, StateBadge, stateText, StatusBadge, toneText } from '../ui/Status'
+import { StateBadge, stateText, StatusBadge, toneText } from '../ui/Status'
 import { conditionLabel, titleOf } from './describe'
 import { FindingsComplete } from './HealthScope'
 
@@ -22,13 +22,8 @@ export function healthText(findings: readonly Finding[] | undefined, complete: b
 
 /** The health of a cluster. Until it has responded to a signed-in user, only its reachability is known. */
 export function ClusterHealthMark({ cluster, status }: { cluster: Cluster; status: Status | undefined }) {
-  if (cluster.state !== 'up' || !cluster.signed_in_as || !status) return <StateBadge state={stateWithoutHealth(cluster)} />
-  return <StatusBadge tone={severityTone(clusterHealth(status).state)} />
+  return <StateBadge state={stateOf(cluster, status)} />
 }
 
 /** The word of ClusterHealthMark, from the cluster's stored status. */
-export function clusterStateText(cluster: Cluster): string {
-  const status = cluster.status?.status
-  const reachable = stateWithoutHealth(cluster)
-  return stateText(reachable === 'up' && status ? clusterHealth(status).state : reachable)
-}
+export const clusterStateText = (cluster: Cluster): string => stateText(stateOf(cluster))

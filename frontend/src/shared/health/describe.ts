@@ -14,9 +14,7 @@ export const conditions = [
   'workflow_parked', 'workflow_paused', 'workflow_overdue', 'workflow_failed', 'upgrade_failed', 'notifier_failed', 'backup_local', 'remembered_keys',
 ] as const
 
-/** With those that api/findings derives for an earlier release. */
-const translated = [...conditions, 'nodes_down', 'problems'] as const
-const isCondition = (text: string): text is (typeof translated)[number] => (translated as readonly string[]).includes(text)
+const isCondition = (text: string): text is (typeof conditions)[number] => (conditions as readonly string[]).includes(text)
 
 /** A short name of the condition, for table cells. */
 export const conditionLabel = (condition: string): string => (isCondition(condition) ? t(`health.label.${condition}`) : condition)

@@ -1,5 +1,4 @@
 import { useMemo } from 'react'
-import { clusterHealth } from '../../api/findings'
 import { useOverview } from '../../api/status'
 import type { Cluster, ClusterHealth, Finding } from '../../api/types'
 
@@ -7,8 +6,7 @@ const refreshMs = 5_000
 
 /** The cluster's health; the last known one while it is unreachable, and undefined before the first response. */
 export function useHealth(cluster: Cluster): ClusterHealth | undefined {
-  const status = useOverview(cluster, refreshMs)?.status
-  return useMemo(() => status && clusterHealth(status), [status])
+  return useOverview(cluster, refreshMs)?.status.health
 }
 
 /** The findings of one kind by object name. Call it once per list, not per row. */

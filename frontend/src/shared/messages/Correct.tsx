@@ -60,7 +60,7 @@ export function CorrectDialog({ cluster, id, stay = false, notes = [], onClose }
       {notes.map((note) => <p key={note} className="warn-text">{note}</p>)}
       <ResendDuringPause cluster={cluster} of={plan.data} />
       {plan.data?.[0] && <Delivered of={plan.data[0]} />}
-      <Shown of={plan} isNew>
+      <Shown of={plan}>
         {([message]) => message?.editable
           ? <Editor format={hl7 ? t('correct.hl7') : message.editable.type} warning={message.delivered ? undefined : message.warning} text={draft ?? unedited} error={error} onChange={setDraft} />
           : <div className="box warn" role="alert"><strong>{t('correct.impossible')}</strong> <ServerText text={message?.error} /></div>}

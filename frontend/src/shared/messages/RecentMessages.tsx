@@ -24,7 +24,7 @@ export function RecentMessages({ cluster, filter }: { cluster: Cluster; filter: 
   if (!allowed) return null
   return (
     <Panel title={t('messages.recent')} actions={<a className="small" href={messagesAt(cluster.id, filter)}>{t('messages.viewAll')}</a>}>
-      <Shown of={recent} isNew>
+      <Shown of={recent}>
         {({ items, next, coverage }) => (
           <>
             <Missing coverage={coverage} />

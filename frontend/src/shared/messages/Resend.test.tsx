@@ -72,10 +72,15 @@ it('holds outdated records back until the user sends them anyway', async () => {
   expect(sent[0]?.key).not.toBe(sent[1]?.key)
 })
 
-it('resends on a cluster whose release cannot hold records back', async () => {
-  const problem = { status: 422, code: 'invalid', title: 'Invalid', errors: [{ pointer: '/skip_outdated', message: 'unknown field' }] }
-  const rejection = () => Response.json(problem, { status: 422, headers: { 'Content-Type': 'application/problem+json' } })
-  await startResend((body) => (body.skip_outdated ? rejection() : results(body, () => ({ outcome: 'done' }))))
+it('overwrites newer values on the previous release, which rejects the field for that', async () => {
+  const problem = { status: 422, code: 'invalid', title: 'Invalid', errors: [{ pointer: '/overwrite_newer', message: 'unknown field' }] }
+  await startResend((body) => {
+    if (body.overwrite_newer) return Response.json(problem, { status: 422 })
+    const result = body.skip_outdated ? { outcome: body.dry_run ? 'waiting' : 'skipped', held: true, restored: true } : { outcome: 'done' }
+    return Response.json({ items: body.ids?.map((id) => ({ id, ...result })), coverage: { nodes: 1, of: 1, missing: [] } })
+  })
+  await shows('2 messages were held back')
+  await click('Send anyway')
   await shows('2 of 2 messages done.')
 })
 

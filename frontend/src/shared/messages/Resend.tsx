@@ -61,7 +61,7 @@ export function ResendDialog({ cluster, ids, query, total, skipResolved, onClose
     >
       <p>{t('resend.help')}</p>
       <SegmentedControl aria-label={t('resend.version')} value={version} onChange={setVersion} data={[{ value: 'now', label: t('resend.now') }, { value: 'then', label: t('resend.then') }]} mb="sm" />
-      <Shown of={plan} isNew>
+      <Shown of={plan}>
         {({ items, coverage }) => (
           <>
             <Missing coverage={coverage} />

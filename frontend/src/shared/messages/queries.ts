@@ -1,5 +1,5 @@
 import { useQuery } from '@tanstack/react-query'
-import { ApiError } from '../../api/http'
+import { faultAt } from '../../api/http'
 import * as api from '../../api/operations'
 import type { Cluster, Discard, FailureGroupQuery, Resend, ResentMessages } from '../../api/types'
 import { href } from '../router/router'
@@ -19,14 +19,15 @@ export const useFailureGroups = (cluster: Cluster, query: FailureGroupQuery, ena
 
 export const groupsAt = (cluster: string, service?: string): string => href(['c', cluster, 'messages'], { view: 'groups', service })
 
-/** States what happens to outdated records, because an earlier release sends them by default. It may not know the field. */
-export async function resend(cluster: Cluster, { overwrite_newer: overwrites = false, ...body }: Resend, signal?: AbortSignal): Promise<ResentMessages> {
-  const field = overwrites ? 'overwrite_newer' : 'skip_outdated'
+/** The previous release sends outdated records unless it is told to skip them, and rejects the field `overwrite_newer`. */
+export async function resend(cluster: Cluster, { overwrite_newer: overwrites, ...body }: Resend, signal?: AbortSignal): Promise<ResentMessages> {
+  const send = (outdated: Resend) => api.resendMessages(cluster.id, { body: { ...body, ...outdated } }, { signal })
+  if (!overwrites) return send({ skip_outdated: true })
   try {
-    return await api.resendMessages(cluster.id, { body: { ...body, [field]: true } }, { signal })
+    return await send({ overwrite_newer: true })
   } catch (error) {
-    if (!(error instanceof ApiError && error.problem.errors?.some(({ pointer }) => pointer === `/${field}`))) throw error
-    return api.resendMessages(cluster.id, { body }, { signal })
+    if (faultAt(error, '/overwrite_newer') === undefined) throw error
+    return send({})
   }
 }
 

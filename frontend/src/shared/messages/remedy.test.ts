@@ -14,8 +14,8 @@ it.each<[string, string, TodoItem[], Partial<Message>]>([
   ['an outcome of another service', 'fix', [{ ...outcome('other'), service: 'ship' }], {}],
   ['a rejected record', 'correct', [item('rejected_records', 'correct')], { records: 'rejected' }],
   ['a changed input', 'edit', [item('changed_input', 'edit')], { code: 'invalid_record' }],
-  ['a rejected record of an older cluster', 'correct', [], { records: 'rejected' }],
-  ['an unknown outcome of an older cluster', 'settle', [], { code: 'once.lost' }],
+  ['a rejected record that the list lacks', 'correct', [], { records: 'rejected' }],
+  ['an unknown outcome that the list lacks', 'settle', [], { code: 'once.lost' }],
   ['an action of a later release', 'resend', [group('later')], {}],
 ])('%s leads to %s', (_, want, items, more) => {
   expect(remedyOf(items, { service: 'pay', cid: 'm1', cause: 'c1', ...more } as Message)).toBe(want)

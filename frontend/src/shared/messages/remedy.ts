@@ -19,7 +19,7 @@ export function remedyOf(items: readonly TodoItem[], message: Message, cause = m
   return has('outcome') ? 'settle' : remedyWithoutList(message)
 }
 
-/** For an older cluster, and until the list has the message. */
+/** Until the list has the message. */
 function remedyWithoutList({ code }: Message): Remedy {
   if (code === 'once.lost') return 'settle'
   return code === 'outgoing_down' ? 'resend' : 'fix'

@@ -1,11 +1,10 @@
 // The running work that a drain, a restart or an upgrade waits for, and the choice to interrupt it.
 import { Checkbox } from '@mantine/core'
 import type { ReactNode } from 'react'
-import { useNodes } from '../../api/queries'
 import type { RunningWork } from '../../api/types'
 import { t } from '../../text'
 import { For } from '../ui/time'
-import { itemText, showsDuration, workUnknown } from './runningWork'
+import { itemText, showsDuration } from './runningWork'
 
 /** Names each item. Requests that are not in a service have no name, so the status alone counts them. */
 export function WorkList({ work }: { work: RunningWork | undefined }): ReactNode {
@@ -25,12 +24,6 @@ export function WorkList({ work }: { work: RunningWork | undefined }): ReactNode
       {omitted > 0 && <li>{t('health.more', { n: omitted })}</li>}
     </ul>
   )
-}
-
-/** Warns of the nodes whose work a restart or an upgrade cannot wait for. */
-export function UnknownWork({ cluster }: { cluster: string }): ReactNode {
-  const names = useNodes(cluster).data?.filter(workUnknown).map((node) => node.name) ?? []
-  return names.length > 0 && <div className="box warn">{t('work.earlier', { names: names.join(', ') })}</div>
 }
 
 export function InterruptChoice({ checked, onChange }: { checked: boolean; onChange: (next: boolean) => void }): ReactNode {

@@ -7,10 +7,7 @@ export const rotations: Rotation[] = ['online', 'draining', 'maintenance']
 
 export const rotationText = (rotation: string) => (rotations.includes(rotation as Rotation) ? t(`rotation.${rotation as Rotation}`) : rotation)
 
-/** A draining node is drained once it is idle. The work of an earlier release is unknown, so it never is. */
-export const isDrained = (node: Node): boolean => node.drained === true && node.work !== undefined
-
-export const rotationOf = (node: Node): string => (isDrained(node) ? t('rotation.drained') : rotationText(node.rotation))
+export const rotationOf = (node: Node): string => (node.drained ? t('rotation.drained') : rotationText(node.rotation))
 
 /** Whether clients would get no answer were these nodes taken out of rotation. */
 export function noneLeft(nodes: readonly Node[], without: readonly string[]): boolean {

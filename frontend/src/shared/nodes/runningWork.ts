@@ -1,13 +1,8 @@
 // The words for a node's running work.
-import * as api from '../../api/operations'
 import type { Node, RunningWork, WorkItem } from '../../api/types'
 import { t } from '../../text'
-import { answers } from './node'
 
 const kinds = ['request', 'async_request', 'message', 'file', 'job', 'workflow_step', 'source', 'call'] as const
-
-/** Whether a node responds, but its release does not report running work. */
-export const workUnknown = (node: Node): boolean => answers(node) && !node.work
 
 /** The number of things that are known to run on a node. */
 export const runningOn = (node: Node): number => node.work?.count ?? node.in_flight
@@ -23,14 +18,7 @@ export const showsDuration = ({ kind }: WorkItem): boolean => kind !== 'source'
 
 /** Says how much is left. Without a report, only the requests are known. */
 export function workStatus(work: RunningWork | undefined, requests: number): string {
-  if (!work) return `${t('drains.runs', { n: requests })}. ${t('work.unknown')}`
+  if (!work) return t('drains.runs', { n: requests })
   if (work.count === 0) return t('drains.done')
   return t(work.items.every((item) => item.kind === 'request') ? 'drains.runs' : 'work.count', { n: work.count })
-}
-
-/** The request field for the choice. An earlier release always interrupts, and would reject the field. */
-export async function interruptField(cluster: string, interrupt: boolean): Promise<{ interrupt?: true }> {
-  if (!interrupt) return {}
-  const { items } = await api.listNodes(cluster)
-  return items.some((node) => node.local && workUnknown(node)) ? {} : { interrupt: true }
 }

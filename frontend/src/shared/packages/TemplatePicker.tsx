@@ -1,10 +1,10 @@
 import { Autocomplete, Select } from '@mantine/core'
+import * as api from '../../api/operations'
 import { getAt } from '../../api/pointer'
 import { useDefinitions } from '../../api/queries'
 import type { Definition } from '../../api/types'
 import { t } from '../../text'
 import type { Files } from './files'
-import { fetchStarter } from './starter'
 
 const kinds = ['greeting', 'sql', 'http', 'file', 'workflow'] as const
 
@@ -28,7 +28,9 @@ export const driverOf = (connection: Definition | undefined): string | undefined
 
 /** The files of the chosen template, or undefined for one that is bundled with the app. */
 export async function chosenFiles(cluster: string, { kind, connection, driver = '' }: TemplateChoice, name: string, language: string): Promise<Files | undefined> {
-  return !types[kind] ? undefined : await fetchStarter(cluster, { name, language, target: kind, connection: connection.trim() || name, driver })
+  if (!types[kind]) return undefined
+  const { files } = await api.starterCode(cluster, { body: { name, language, target: kind, connection: connection.trim() || name, driver } })
+  return files
 }
 
 /** Chooses what a new package starts from, and the connection that it uses. */

@@ -26,7 +26,7 @@ async function show(response: Partial<Rehearsal> | number, cluster = north) {
     if (method !== 'GET') writes.push({ path, body: JSON.parse(body) })
     if (path.startsWith('/definitions/channel/')) return Promise.resolve(Response.json({ version: 3, spec: { path: '/orders', messages: { redact: ['iban'] } } }))
     if (!path.startsWith('/rehearsals')) return Promise.resolve(Response.json({ items: [] }))
-    return Promise.resolve(typeof response === 'number' ? Response.json({ code: 'rejected', detail: 'the node is busy' }, { status: response }) : Response.json({ ...base, ...response }))
+    return Promise.resolve(typeof response === 'number' ? Response.json({ code: response === 403 ? 'forbidden' : 'rejected', detail: 'the node is busy' }, { status: response }) : Response.json({ ...base, ...response }))
   })
   const element = document.createElement('div')
   const root = createRoot(element)
@@ -68,7 +68,6 @@ it.each<[string, Partial<Rehearsal> | number, string, string]>([
   ['an unknown verdict', { verdict: 'later', total: 1, equal: 1 }, 'Not rehearsed', 'warning'],
   ['cut short', { verdict: 'equal', incomplete: true, total: 1, equal: 1 }, 'Incomplete', 'warning'],
   ['canceled by an admin', { state: 'canceled', verdict: 'equal', total: 2, equal: 1 }, 'Canceled', 'warning'],
-  ['an older cluster', 404, 'release cannot rehearse', 'warning'],
   ['no content permission', 403, 'requires the role', 'warning'],
   ['an error', 503, 'the node is busy', 'warning'],
 ])('only a complete rehearsal looks like a pass: %s', async (_, response, text, tone) => {

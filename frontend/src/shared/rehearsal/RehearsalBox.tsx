@@ -50,7 +50,7 @@ export function RehearsalBox(props: Props): ReactNode {
   const [toggled, setToggled] = useState<boolean>()
   const open = !collapsible || (toggled ?? (phase === 'finished' && result !== undefined && hasDifferences(result)))
   const [box, minHeight] = useRetainedHeight(phase === 'waiting' || phase === 'running')
-  const possible = open && phase !== 'older' && phase !== 'forbidden' && phase !== 'waiting'
+  const possible = open && phase !== 'forbidden' && phase !== 'waiting'
   return (
     <div ref={box} className="box rehearsal" style={{ minHeight }} role="group" aria-label={title} data-rehearsal={phase === 'finished' ? result?.verdict : phase} data-tone={tone}>
       <div className="row wrap">
@@ -72,7 +72,6 @@ function Body({ cluster, of, waiting, onRestart, enableSamples }: Props & { onRe
   if (phase === 'waiting') return <p className="quiet">{waiting ?? t('rehearsal.preparing')}</p>
   if (phase === 'outdated') return <p>{t('rehearsal.outdated.help')}</p>
   if (phase === 'canceled') return <p>{t('rehearsal.canceled.help')}</p>
-  if (phase === 'older') return <p>{t('rehearsal.skipped.older')} {t('rehearsal.optional')}</p>
   if (phase === 'forbidden') return <Forbidden cluster={cluster} />
   if (phase === 'failed') return <><Failed error={of.error} /><p>{t('rehearsal.optional')}</p></>
   if (phase === 'finished' && result) return <Report cluster={cluster} of={result} remedies={{ enableSamples, onEnabled: onRestart, allowReads: () => of.setWithoutReads(false) }} />

@@ -9,12 +9,8 @@ const maxPollMs = 2_000
 /** How many polls in a row may fail. */
 const maxFailures = 4
 
-/** The cluster cannot rehearse for this user, so trying again does not help. */
-export class Unsupported extends Error {
-  constructor(readonly reason: 'older' | 'forbidden') {
-    super(reason)
-  }
-}
+/** The user may not rehearse on this cluster, so trying again does not help. */
+export class Forbidden extends Error {}
 
 /** Resolves early if the signal aborts. */
 const sleep = (ms: number, signal: AbortSignal): Promise<void> => new Promise((resolve) => {
@@ -32,9 +28,7 @@ async function start(cluster: string, body: RehearsalRequest): Promise<Rehearsal
   try {
     return await api.startRehearsal(cluster, { body })
   } catch (error) {
-    const { status } = problemOf(error)
-    if (status === 403) throw new Unsupported('forbidden')
-    throw status === 404 ? new Unsupported('older') : error
+    throw problemOf(error).code === 'forbidden' ? new Forbidden() : error
   }
 }
 

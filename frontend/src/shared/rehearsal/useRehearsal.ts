@@ -2,11 +2,11 @@
 import { useEffect, useMemo, useState } from 'react'
 import { sees } from '../../api/role'
 import type { Cluster, Rehearsal, RehearsalRequest } from '../../api/types'
-import { rehearse, Unsupported } from './run'
+import { Forbidden, rehearse } from './run'
 
 export interface Rehearsing {
   /** `waiting` has no proposal yet, and `outdated` a result for an earlier revision of the cluster. */
-  phase: 'waiting' | 'running' | 'finished' | 'outdated' | 'canceled' | 'failed' | Unsupported['reason']
+  phase: 'waiting' | 'running' | 'finished' | 'outdated' | 'canceled' | 'failed' | 'forbidden'
   /** The progress, or the result. It always belongs to the current proposal. */
   result: Rehearsal | undefined
   error: unknown
@@ -47,7 +47,7 @@ export function useRehearsal(cluster: Cluster, proposal: RehearsalRequest | unde
     if (!allowed) return 'forbidden'
     if (!attempt) return 'waiting'
     if (!active) return 'canceled'
-    if (error !== undefined) return error instanceof Unsupported ? error.reason : 'failed'
+    if (error !== undefined) return error instanceof Forbidden ? 'forbidden' : 'failed'
     if (!result || result.state === 'running') return 'running'
     return (cluster.status?.status.revision ?? 0) > result.revision ? 'outdated' : 'finished'
   }

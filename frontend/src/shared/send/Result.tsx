@@ -28,8 +28,8 @@ export function indented(text: string): string {
 }
 
 export function Unsent({ error }: { error: unknown }): ReactNode {
-  const { code, status, detail } = problemOf(error)
-  const text = status === 404 || status === 405 ? t('send.older') : optionalText(`send.problem.${code}`)
+  const { code, detail } = problemOf(error)
+  const text = optionalText(`send.problem.${code}`)
   if (text === undefined) return <Failed error={error} />
   return <div className="box bad" role="alert"><p>{text}</p><details><summary>{t('send.details')}</summary>{detail}</details></div>
 }

@@ -43,7 +43,7 @@ export const severityTone = (severity: string): Tone => (severity === 'ok' || se
 const states: Readonly<Record<string, readonly [Tone, Key?]>> = {
   ok: ['ok'], up: ['ok'], warning: ['warning'], degraded: ['warning'], critical: ['critical'], down: ['unreachable'], paused: ['paused'], stopped: ['stopped'],
   behind: ['warning', 'state.behind'], joining: ['waiting', 'state.joining'], 'read-only': ['warning', 'state.readOnly'], signedOut: ['unknown', 'state.signedOut'],
-  standby: ['waiting', 'state.standby'], throttled: ['warning', 'state.throttled'],
+  standby: ['waiting', 'state.standby'], throttled: ['warning', 'state.throttled'], unsupported: ['warning', 'state.unsupported'],
 }
 
 export const stateTone = (state: string): Tone => states[state]?.[0] ?? 'unknown'

@@ -4,7 +4,7 @@ import type { UseQueryResult } from '@tanstack/react-query'
 import type { LucideIcon } from 'lucide-react'
 import { type ReactNode, useEffect, useState } from 'react'
 import { problemOf } from '../../api/http'
-import type { Problem } from '../../api/types'
+import { type Problem, Text } from '../../api/types'
 import { t } from '../../text'
 import { causeText, Explained, ServerText } from './Cause'
 import { Cid } from './Cid'
@@ -51,6 +51,7 @@ interface FailedProps {
 /** What failed, why, what to try, and the id under which the log has it. */
 export function Failed({ error, retry, reword = readable, placed = [] }: FailedProps) {
   const problem = problemOf(error)
+  if (lacksRoute(problem)) return <div className="box warn" role="alert"><strong>{t('state.older')}</strong><div className="remedy">{t('state.older.help')}</div></div>
   const faults = problem.errors?.filter(({ pointer }) => !placed.includes(pointer)) ?? []
   if (problem.errors?.length && faults.length === 0) return null
   const cause = problem.diagnosis ?? (problem.code === 'destination_failed' ? { code: problem.code } : undefined)
@@ -75,19 +76,18 @@ export function Failed({ error, retry, reword = readable, placed = [] }: FailedP
   )
 }
 
+/** Whether a node of the previous release was asked for an operation that is new in this one. */
+const lacksRoute = ({ status, detail = '' }: Problem): boolean => status === 405 || detail.startsWith(Text.UnknownPath)
+
 function titleOf(problem: Problem): string {
   if (problem.status === 0) return t('error.title.app')
   if (problem.status === 404) return t('error.title.missing')
   return problem.status >= 500 ? t('error.title.away') : t('error.title.refused')
 }
 
-/**
- * Shows data as soon as there is some; a failure to read it anew stands above what is old.
- * What is new says so: a cluster of an older release, which does not know its address, is no failure.
- */
-export function Shown<T>({ of, isNew = false, children }: { of: UseQueryResult<T>; isNew?: boolean; children: (data: T) => ReactNode }) {
+/** Shows data as soon as there is some; a failure to read it anew stands above what is old. */
+export function Shown<T>({ of, children }: { of: UseQueryResult<T>; children: (data: T) => ReactNode }) {
   if (of.data === undefined) {
-    if (of.isError && isNew && problemOf(of.error).status === 404) return <Blank title={t('state.older')}><p className="quiet">{t('state.older.help')}</p></Blank>
     if (of.isError) return <Failed error={of.error} retry={() => void of.refetch()} />
     return <Loading />
   }

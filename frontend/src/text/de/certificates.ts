@@ -54,7 +54,6 @@ export const certificates = {
   'certificate.hosts': 'Hosts',
   'certificate.issuer': 'Aussteller',
   'certificate.noKey': 'Diese Dateien enthalten keinen privaten Schlüssel. Fügen Sie die Schlüsseldatei hinzu, sofern der Schlüssel unten nicht zu diesem Zertifikat gehört. Das wird vor dem Speichern geprüft.',
-  'certificate.older': 'Dieser Cluster hat eine ältere Version, die keine hochgeladenen Dateien lesen kann. Entfernen Sie sie und fügen Sie das Zertifikat als Text ein.',
   'certificate.onNodes': 'In einer Datei auf den Knoten',
   'certificate.open': 'Öffnen',
   'certificate.password': 'Passwort der Datei',

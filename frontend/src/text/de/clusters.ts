@@ -86,6 +86,7 @@ export const clusters = {
   'home.summary': 'Nach Zustand filtern',
   'home.title': 'Cluster',
   'home.unknownN': '{n} unbekannt',
+  'home.unsupportedN': '{n} mit nötigem Upgrade',
   'home.warningN': '{n} mit Warnungen',
   'home.worst': 'Dringendste zuerst',
   'home.worstService': 'Meiste Fehler',

@@ -149,6 +149,7 @@ export const common = {
   'state.signedOut': 'Abgemeldet',
   'state.standby': 'Standby',
   'state.throttled': 'Gedrosselt',
+  'state.unsupported': 'Upgrade nötig',
   'status.critical': 'Kritisch',
   'status.ok': 'In Ordnung',
   'status.paused': 'Pausiert',

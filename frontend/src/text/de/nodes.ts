@@ -255,7 +255,6 @@ export const nodes = {
   'weight.set': 'Gewicht setzen',
   'weight.zero': 'Mit Gewicht 0 erhält der Knoten nur Anfragen, wenn kein anderer verfügbar ist.',
   'work.count': { one: '{n} Aufgabe läuft noch', other: '{n} Aufgaben laufen noch' },
-  'work.earlier': 'Auf {names} läuft eine ältere Version. Die laufende Arbeit dort ist unbekannt und wird abgebrochen, wenn sie länger als die Wartezeit beim Beenden dauert.',
   'work.interrupt': 'Laufende Arbeit unterbrechen',
   'work.interrupt.help': 'Wartet nicht auf Jobs, Dateien, Nachrichten und Workflow-Schritte. Arbeit, die länger als die Wartezeit beim Beenden (standardmäßig 30\u00a0s) dauert, wird abgebrochen und läuft möglicherweise erneut.',
   'work.kind.async_request': { one: '{n} asynchrone Anfrage', other: '{n} asynchrone Anfragen' },
@@ -268,6 +267,5 @@ export const nodes = {
   'work.kind.workflow_step': { one: '{n} Workflow-Schritt', other: '{n} Workflow-Schritte' },
   'work.timedOut': 'Diese Arbeit wurde nicht rechtzeitig fertig. Starten Sie später erneut, oder lassen Sie laufende Arbeit unterbrechen.',
   'work.title': 'Laufende Arbeit',
-  'work.unknown': 'Weitere Arbeit ist unbekannt, weil auf dem Knoten eine ältere Version läuft.',
   'work.waiting': 'Wartet auf laufende Arbeit',
 } satisfies Record<keyof typeof en, Text>

@@ -58,7 +58,6 @@ export const objects = {
   'objects.test': 'Verbindung testen',
   'objects.test.failed': 'Der Test auf {node} ist beim Schritt „{step}“ fehlgeschlagen:',
   'objects.test.ok': 'Der Test auf {node} war nach {ms} ms erfolgreich.',
-  'objects.test.older': 'Dieser Cluster läuft mit einer älteren Version, die nur gespeicherte Verbindungen testen kann. Speichern Sie die Verbindung und testen Sie sie dann.',
   'objects.unchecked': 'Noch nicht geprüft',
   'objects.unreachable': 'Nicht verfügbar',
   'objects.usedBy': 'Verwendet von',

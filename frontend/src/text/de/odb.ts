@@ -97,7 +97,6 @@ export const odb = {
   'rescue.next.history': 'Prüfen, ob die letzten Änderungen vorhanden sind',
   'rescue.next.queues': 'Wartende Nachrichten prüfen',
   'rescue.off': 'Die verlorenen Hosts sind ausgeschaltet oder zerstört, nicht nur vom Netz getrennt',
-  'rescue.older': 'Die Version dieses Clusters hat keine geführte Rettung. Auf einem verbliebenen Host signalbox odb rescue ausführen.',
   'rescue.replace': '{name} ersetzen',
   'rescue.replace.help': 'Ist ein Knoten dauerhaft verloren, Signalbox auf einem neuen Host installieren und den Knoten damit ersetzen.',
   'rescue.risk.changes': 'Konfigurationsänderungen und Deployments, die nur die verlorenen Hosts gespeichert haben, werden verworfen.',

@@ -18,7 +18,6 @@ export const overview = {
   'overview.connections': 'Verbindungen',
   'overview.details': 'Clusterdetails',
   'overview.disabled': 'deaktiviert',
-  'overview.earlierRelease': 'Dieser Cluster läuft mit einer älteren Version. Fehlgeschlagene Jobs, ungelöste Nachrichten und einige weitere Bedingungen werden daher nicht geprüft.',
   'overview.files': 'Dateien in Bearbeitung',
   'overview.files.channel': 'Kanal',
   'overview.files.file': 'Datei',

@@ -100,7 +100,7 @@ export const rehearsal = {
   'rehearsal.samples.who': 'Nur Benutzer ab der Rolle {role} können sie in einem Vergleichslauf sehen, der im Audit-Log vermerkt wird.',
   'rehearsal.showAll': 'Alle {n} Unterschiede anzeigen',
   'rehearsal.skipped.forbidden': 'Ihre Rolle darf den Inhalt der Nachrichten dieses Clusters nicht lesen.',
-  'rehearsal.skipped.older': 'Die Version dieses Clusters unterstützt keine Vergleichsläufe.',
+  'rehearsal.skipped.older': 'Die damalige Version dieses Clusters unterstützte keine Vergleichsläufe.',
   'rehearsal.title': 'Vergleichslauf',
   'rehearsal.upToFirstWrite': { one: '{n} Nachricht ist bis zu ihrem ersten Schreibzugriff gleich. Was der Code danach tut, wurde nicht verglichen.', other: '{n} Nachrichten sind bis zu ihrem ersten Schreibzugriff gleich. Was der Code danach tut, wurde nicht verglichen.' },
   'rehearsal.verdict.different': 'Unterschiede gefunden',

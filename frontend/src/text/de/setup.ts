@@ -94,6 +94,5 @@ export const setup = {
   'setup.via.cluster': 'Über einen Knoten von {name}',
   'setup.via.direct': 'Direkt von diesem Computer',
   'setup.via.help': 'Liegt der Host hinter einem Relay, wählen Sie den Cluster, dem er beitreten soll.',
-  'setup.via.older': 'Die Version dieses Clusters kann keine Einrichtung weiterleiten. Führen Sie ein Upgrade durch oder verbinden Sie sich direkt mit dem Host.',
   'setup.waiting': 'Wartet der neue Host auf die Einrichtung, übergeben Sie stattdessen seinen Link und das Token an diesen Befehl:',
 } satisfies Record<keyof typeof en, Text>

@@ -191,10 +191,10 @@ export const todo = {
   'todo.title.upgrade': 'Upgrade „{name}“ wartet',
   'todo.unknown.failed': 'Die Liste konnte nicht gelesen werden. Die App versucht es automatisch erneut.',
   'todo.unknown.incomplete': 'Aufgaben können fehlen für: {sources}.',
-  'todo.unknown.older': 'Die Version dieses Clusters hat keine Aufgabenliste. Prüfen Sie Nachrichten und Workflows oder aktualisieren Sie ihn.',
   'todo.unknown.signedOut': 'Melden Sie sich an, um die Aufgaben zu sehen.',
   'todo.unknown.stopped': 'Der Cluster ist gestoppt. Starten Sie ihn, um die Aufgaben zu sehen.',
   'todo.unknown.unreachable': 'Der Cluster ist nicht erreichbar, daher sind seine aktuellen Aufgaben unbekannt.',
+  'todo.unknown.unsupported': 'Die Version dieses Clusters ist für diese App zu alt, daher ist seine Liste unbekannt. Er braucht zuerst ein Upgrade.',
   'todo.waiting': 'wartet',
   'todo.withheld.dismiss': 'Ausblenden',
 } satisfies Record<keyof typeof en, Text>

@@ -42,7 +42,6 @@ export const tryout = {
   'send.help.topic': 'Dies ist eine echte Nachricht. Jeder Kanal, der das Topic abonniert hat, erhält sie.',
   'send.key': 'API-Schlüssel',
   'send.messages': 'Nachrichten dieses Kanals anzeigen',
-  'send.older': 'Der Cluster nutzt eine ältere Version, die keine Nachrichten senden kann, oder der Kanal wurde gelöscht.',
   'send.open': 'Nachricht senden…',
   'send.openFile': 'Datei senden…',
   'send.password': 'Passwort von {name}',

@@ -53,7 +53,6 @@ export const certificates = {
   'certificate.hosts': 'Hosts',
   'certificate.issuer': 'Issued by',
   'certificate.noKey': 'These files have no private key. Add the key file, unless the key below belongs to this certificate. The review checks that.',
-  'certificate.older': 'This cluster runs an earlier release, which cannot read uploaded files. Remove them, and paste the certificate as text.',
   'certificate.onNodes': 'In a file on the nodes',
   'certificate.open': 'Open',
   'certificate.password': 'Password of the file',

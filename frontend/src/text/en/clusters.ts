@@ -85,6 +85,7 @@ export const clusters = {
   'home.summary': 'Filter by state',
   'home.title': 'Clusters',
   'home.unknownN': '{n} unknown',
+  'home.unsupportedN': '{n} to upgrade',
   'home.warningN': '{n} with warnings',
   'home.worst': 'Worst first',
   'home.worstService': 'Worst service',

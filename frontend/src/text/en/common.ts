@@ -148,6 +148,7 @@ export const common = {
   'state.signedOut': 'Signed out',
   'state.standby': 'Standby',
   'state.throttled': 'Throttled',
+  'state.unsupported': 'Needs upgrade',
   'status.critical': 'Critical',
   'status.ok': 'Healthy',
   'status.paused': 'Paused',

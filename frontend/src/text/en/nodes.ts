@@ -254,7 +254,6 @@ export const nodes = {
   'weight.set': 'Set weight',
   'weight.zero': 'With weight 0, the node receives requests only when no other node is available.',
   'work.count': { one: '{n} task still running', other: '{n} tasks still running' },
-  'work.earlier': 'An earlier release runs on {names}. Running work there is unknown, and is canceled if it outlasts the drain timeout.',
   'work.interrupt': 'Interrupt running work',
   'work.interrupt.help': 'Does not wait for jobs, files, messages and workflow steps. Work that outlasts the drain timeout (30\u00a0s by default) is canceled and may run again.',
   'work.kind.async_request': { one: '{n} asynchronous request', other: '{n} asynchronous requests' },
@@ -267,6 +266,5 @@ export const nodes = {
   'work.kind.workflow_step': { one: '{n} workflow step', other: '{n} workflow steps' },
   'work.timedOut': 'This work did not finish in time. Start again later, or choose to interrupt running work.',
   'work.title': 'Running work',
-  'work.unknown': 'Other work is unknown, because the node runs an earlier release.',
   'work.waiting': 'Waiting for running work',
 } satisfies Record<string, Text>

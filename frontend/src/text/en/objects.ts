@@ -57,7 +57,6 @@ export const objects = {
   'objects.test': 'Test connection',
   'objects.test.failed': 'The test failed on {node} at the step “{step}”:',
   'objects.test.ok': 'The test succeeded on {node} in {ms} ms.',
-  'objects.test.older': 'This cluster runs an earlier release, which can test only saved connections. Save the connection, then ping it.',
   'objects.unchecked': 'Not checked yet',
   'objects.unreachable': 'Unavailable',
   'objects.usedBy': 'Used by',

@@ -96,7 +96,6 @@ export const odb = {
   'rescue.next.history': 'Check that the latest changes are present',
   'rescue.next.queues': 'Check the queued messages',
   'rescue.off': 'The lost hosts are switched off or destroyed, not just disconnected',
-  'rescue.older': 'This cluster’s release has no guided rescue. Run signalbox odb rescue on a surviving host.',
   'rescue.replace': 'Replace {name}',
   'rescue.replace.help': 'If a node is permanently lost, install Signalbox on a new host and replace the node with it.',
   'rescue.risk.changes': 'Configuration changes and deployments that only the lost hosts stored are discarded.',

@@ -17,7 +17,6 @@ export const overview = {
   'overview.connections': 'Connections',
   'overview.details': 'Cluster details',
   'overview.disabled': 'disabled',
-  'overview.earlierRelease': 'This cluster runs an earlier release, so failed jobs, unresolved messages and some other conditions are not checked.',
   'overview.files': 'Files in progress',
   'overview.files.channel': 'Channel',
   'overview.files.file': 'File',

@@ -99,7 +99,7 @@ export const rehearsal = {
   'rehearsal.samples.who': 'Only users with at least the role {role} can see them, through a rehearsal, which is recorded in the audit log.',
   'rehearsal.showAll': 'Show all {n} differences',
   'rehearsal.skipped.forbidden': 'Your role may not read the content of this cluster’s messages.',
-  'rehearsal.skipped.older': 'This cluster’s release cannot rehearse changes.',
+  'rehearsal.skipped.older': 'This cluster’s release could not rehearse changes.',
   'rehearsal.title': 'Rehearsal',
   'rehearsal.upToFirstWrite': { one: '{n} message is equal up to its first write. What the code does after that was not compared.', other: '{n} messages are equal up to their first write. What the code does after that was not compared.' },
   'rehearsal.verdict.different': 'Differences found',

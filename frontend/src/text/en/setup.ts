@@ -93,6 +93,5 @@ export const setup = {
   'setup.via.cluster': 'Through a node of {name}',
   'setup.via.direct': 'Directly from this computer',
   'setup.via.help': 'If the host is behind a relay, connect through the cluster that it will join.',
-  'setup.via.older': 'This cluster’s release cannot forward a setup. Upgrade it, or connect to the host directly.',
   'setup.waiting': 'If the new host is waiting for setup, pass its link and the token to this command instead:',
 } satisfies Record<string, Text>

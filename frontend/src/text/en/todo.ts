@@ -190,10 +190,10 @@ export const todo = {
   'todo.title.upgrade': 'Upgrade “{name}” is waiting',
   'todo.unknown.failed': 'The list could not be read. The app retries automatically.',
   'todo.unknown.incomplete': 'Items may be missing for: {sources}.',
-  'todo.unknown.older': 'This cluster’s release has no to-do list. Check its messages and workflows, or upgrade it.',
   'todo.unknown.signedOut': 'Sign in to see its items.',
   'todo.unknown.stopped': 'The cluster is stopped. Start it to see its items.',
   'todo.unknown.unreachable': 'The cluster is unreachable, so its current items are unknown.',
+  'todo.unknown.unsupported': 'This cluster’s release is too old for this app, so its list is unknown. Upgrade this cluster first.',
   'todo.waiting': 'waiting',
   'todo.withheld.dismiss': 'Dismiss',
 } satisfies Record<string, Text>

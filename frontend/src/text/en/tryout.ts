@@ -41,7 +41,6 @@ export const tryout = {
   'send.help.topic': 'This is a real message. Every channel that subscribes to the topic receives it.',
   'send.key': 'API key',
   'send.messages': 'Show the messages of this channel',
-  'send.older': 'The cluster runs an earlier release that cannot send messages, or the channel was deleted.',
   'send.open': 'Send a message…',
   'send.openFile': 'Send a file…',
   'send.password': 'Password of {name}',

@@ -691,6 +691,9 @@
     - code: signed_out
       status: [401]
       meaning: You are not signed in to the cluster.
+    - code: unsupported_release
+      status: [403]
+      meaning: The cluster's release is [too old for the app](../operations/desktop.md#supported-releases), or the chosen binary skips a release. Upgrade the cluster to the release that the app names.
     - code: unavailable
       status: [409]
       meaning: A file dialog is already open, or a local file cannot be saved.

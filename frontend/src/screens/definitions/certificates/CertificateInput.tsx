@@ -1,7 +1,6 @@
 // The certificate field of a form: its summary, the upload of files, and its text.
 import { Button, PasswordInput } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
-import { problemOf } from '../../../api/http'
 import { getAt } from '../../../api/pointer'
 import { useForm } from '../../../shared/form/context'
 import { Explained } from '../../../shared/ui/Cause'
@@ -38,7 +37,6 @@ export function CertificateInput({ children, ...target }: Target & { children: R
 function Files({ upload }: { upload: Upload }) {
   const { files, result, error } = upload
   const problem = result?.problem
-  const isOlder = error !== null && [404, 405].includes(problemOf(error).status)
   const needsPassword = ['certificate_password_needed', 'certificate_password_wrong'].includes(problem?.cause?.code ?? '')
   return (
     // data-unread stops the review while the files are not in the form.
@@ -56,7 +54,7 @@ function Files({ upload }: { upload: Upload }) {
       {problem && <div className="box warn small" role="alert"><Explained cause={problem.cause} text={problem.text} /></div>}
       {needsPassword && <Password onEnter={upload.unlock} />}
       {result?.certificate && result.key === undefined && <div className="box small" role="status">{t('certificate.noKey')}</div>}
-      {isOlder ? <div className="box warn small" role="alert">{t('certificate.older')}</div> : error && <Failed error={error} />}
+      {error && <Failed error={error} />}
     </div>
   )
 }

@@ -12,7 +12,7 @@ import { t, timeAs } from '../../../text'
 import { RenewalBadge } from './RenewalBadge'
 import { isAutomatic, useRenewals } from './renewals'
 
-/** The summaries by text. It fails for a cluster of an earlier release. */
+/** The summaries by text. */
 export function useSummaries(cluster: string, values: readonly unknown[]): UseQueryResult<Map<unknown, CertificateSummary | undefined>> {
   const texts = values.filter((one): one is string => typeof one === 'string' && one !== '')
   return useQuery({

@@ -30,11 +30,11 @@ function hasSettings(form: FormContext, acme: Field): boolean {
 
 const withRequired = (fields: Field[]): Field[] => fields.map((field) => (requiredToOrder.includes(field.name) ? { ...field, required: true } : field))
 
-/** `sourceChoice` precedes the fields. Other kinds, and clusters of a release without ACME, pass through unchanged. */
+/** `sourceChoice` precedes the fields. Other kinds pass through unchanged. */
 export function useCertificateForm(cluster: string, kind: string, { fields, form }: Shown): Shown & { sourceChoice?: ReactNode } {
   const [chosen, setChosen] = useState(() => isAutomatic(form.spec))
   const [previous, setPrevious] = useState<unknown>()
-  if (kind !== 'certificate' || !fields.some((field) => field.name === 'acme')) return { fields, form }
+  if (kind !== 'certificate') return { fields, form }
   const automatic = chosen || (isAutomatic(form.stored) && isAutomatic(form.spec))
   const choose = (source: string): void => {
     const current = getAt(form.spec, ['acme'])

@@ -4,7 +4,7 @@ import { useQuery } from '@tanstack/react-query'
 import { type ReactNode, useState } from 'react'
 import * as api from '../../../api/operations'
 import { getAt } from '../../../api/pointer'
-import { useDefinitions, useKinds, useNodes, useProblems } from '../../../api/queries'
+import { useDefinitions, useNodes, useProblems } from '../../../api/queries'
 import { may } from '../../../api/role'
 import type { ChannelSummary, Cluster, Definition } from '../../../api/types'
 import { useObjectFindings } from '../../../shared/activity/findings'
@@ -20,7 +20,6 @@ import { plainSpec } from '../../../shared/values/binding'
 import { number, span, t } from '../../../text'
 import { AddressSpace } from './AddressSpace'
 import { namedNode, textAt } from './points'
-import { hasField } from './proposed'
 import { valueText } from './valueText'
 
 interface Props {
@@ -32,12 +31,11 @@ export function DeviceConnection({ cluster, definition }: Props) {
   const { name: connection } = definition
   const transport = textAt(definition.spec, 'type')
   const channels = useDefinitions(cluster.id, 'channel')
-  const kind = useKinds(cluster.id).data?.find((one) => one.name === 'channel')
   const [browsing, setBrowsing] = useState(false)
   const own = (all: readonly Definition[]) => all.filter((one) => textAt(one.spec, 'connection') === connection)
-  const actions = kind && (
+  const actions = (
     <>
-      {transport === 'opcua' && hasField(kind, 'readings') && may(cluster, 'operator') && <Button variant="default" onClick={() => setBrowsing(true)}>{t('devices.browse')}</Button>}
+      {transport === 'opcua' && may(cluster, 'operator') && <Button variant="default" onClick={() => setBrowsing(true)}>{t('devices.browse')}</Button>}
       {may(cluster, 'developer') && <Button component="a" href={href(['c', cluster.id, 'new', 'channel'], { preset: JSON.stringify({ spec: { transport, connection } }) })}>{t('devices.channels.add')}</Button>}
     </>
   )
@@ -97,7 +95,7 @@ function Channels({ cluster, channels, of }: { cluster: Cluster; channels: reado
     )
   }
   return (
-    <Shown of={consumers} isNew>
+    <Shown of={consumers}>
       {(all) => (
         <table className="plain">
           <thead>

@@ -27,8 +27,8 @@ export default function Devices({ cluster }: { cluster: Cluster }): ReactNode {
   const kinds = useKinds(cluster.id)
   const kind = kinds.data?.find((one) => one.name === 'outgoing')
   const connections = useDefinitions(cluster.id, 'outgoing')
-  const add = kind && may(cluster, 'developer') && protocols.map((type) => (
-    <Button key={type} component="a" variant={type === 'modbus' ? 'filled' : 'default'} href={href(['c', cluster.id, 'new', 'outgoing'], { preset: JSON.stringify({ spec: withProposed(kind, { type }) }) })}>
+  const add = may(cluster, 'developer') && protocols.map((type) => (
+    <Button key={type} component="a" variant={type === 'modbus' ? 'filled' : 'default'} href={href(['c', cluster.id, 'new', 'outgoing'], { preset: JSON.stringify({ spec: withProposed({ type }) }) })}>
       {t(`deviceList.add.${type}`)}
     </Button>
   ))

@@ -7,7 +7,6 @@ import { confirmed } from '../../../api/role'
 import type { Cluster } from '../../../api/types'
 import { privateNetwork } from '../../../shared/connections/network'
 import { useForm } from '../../../shared/form/context'
-import { fetchStarter } from '../../../shared/packages/starter'
 import { Confirm } from '../../../shared/ui/Confirm'
 import { Failed } from '../../../shared/ui/states'
 import { t } from '../../../text'
@@ -17,7 +16,7 @@ const reason = 'forward readings'
 /** Both requests fail if their name exists, so nothing is overwritten. */
 async function createForwarder(cluster: Cluster, name: string, spec: object): Promise<void> {
   const connection = `${name}.api`
-  const files = await fetchStarter(cluster.id, { name, language: 'typescript', target: 'http', connection, with_channel: true })
+  const { files } = await api.starterCode(cluster.id, { body: { name, language: 'typescript', target: 'http', connection, with_channel: true } })
   await api.createDefinition(cluster.id, { kind: 'outgoing', body: { name: connection, spec, reason } })
   try {
     await api.deploy(cluster.id, { body: { packages: [{ name, files }], reason, base: { [name]: '' } } }, { headers: confirmed(cluster) })

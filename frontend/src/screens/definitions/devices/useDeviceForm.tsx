@@ -15,7 +15,7 @@ import './devices.css'
 import { Forward } from './Forward'
 import { PollingNode, SerialNode, SerialPorts } from './Placement'
 import { rulesPath } from './points'
-import { hasField, isDevice, withProposed } from './proposed'
+import { isDevice, withProposed } from './proposed'
 import { Registers } from './Registers'
 import { Variables } from './Variables'
 
@@ -38,15 +38,15 @@ const noHelp = { help: '', typeHelp: undefined }
 const followedBy = (more: ReactNode) => (input: ReactNode) => stack(input, more)
 const stack = (first: ReactNode, second: ReactNode) => <div className="device-stack">{first}{second}</div>
 
-/** Other definitions, and clusters of a release without these features, pass through unchanged. */
+/** Other definitions pass through unchanged. */
 export function useDeviceForm(cluster: Cluster, kind: Kind, isNew: boolean, { fields, form }: Shown): Shown {
   const [asText, setAsText] = useState(false)
   const [serial, setSerial] = useState(false)
-  if (!hasField(kind, 'readings') && !hasField(kind, 'modbus', 'serial')) return { fields, form }
+  if (kind.name !== 'channel' && kind.name !== 'outgoing') return { fields, form }
   const selector = kind.name === 'channel' ? 'transport' : 'type'
   const change = (path: Path, value: unknown) => {
     form.change(path, value)
-    if (isNew && path[0] === selector && isDevice(value)) form.change([], withProposed(kind, setAt(form.spec, path, value)))
+    if (isNew && path[0] === selector && isDevice(value)) form.change([], withProposed(setAt(form.spec, path, value)))
     if (path.join() === 'modbus,serial,device') setSerial(true) // so that clearing the port does not hide its field
   }
   const shown = { fields, form: { ...form, change } }

@@ -2,7 +2,6 @@
 import { Button } from '@mantine/core'
 import { lazy, type ReactNode, Suspense, useState } from 'react'
 import { getAt } from '../../../api/pointer'
-import { useKinds } from '../../../api/queries'
 import type { Cluster, MailboxConnection } from '../../../api/types'
 import { t } from '../../../text'
 
@@ -19,11 +18,8 @@ export interface MailboxProps {
 
 const providers: readonly Provider[] = ['microsoft', 'google']
 
-/** Renders nothing for a cluster of an earlier release. */
 export function Providers(props: MailboxProps): ReactNode {
   const [chosen, setChosen] = useState<Provider>()
-  const security = useKinds(props.cluster.id).data?.find((kind): boolean => kind.name === 'security')
-  if (getAt(security?.schema, ['properties', 'consent']) === undefined) return null
   return (
     <>
       {props.type && <span className="quiet small">{t('mailbox.offer')}</span>}

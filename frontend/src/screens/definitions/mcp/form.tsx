@@ -6,7 +6,6 @@ import type { FormContext } from '../../../shared/form/context'
 import { hasFault } from '../../../shared/form/layout'
 import type { Field } from '../../../shared/form/model'
 import { AgentKey } from './AgentKey'
-import { offersMcp } from './creation'
 import { toolsPath } from './listed'
 import { ToolPicker } from './ToolPicker'
 
@@ -17,8 +16,6 @@ interface Shown {
 
 /** Settings that an MCP channel rejects or ignores. They are shown only while they have a value. */
 const unused = ['answer', 'async', 'csv', 'params', 'status', 'upgrade', 'xml', 'zato']
-
-const withoutMcp = (field: Field): Field => (field.name === 'body' && field.options ? { ...field, options: field.options.filter((one) => one !== 'mcp') } : field)
 
 /** The channel's service becomes its first tool. */
 function convertToMcp({ spec, change }: FormContext): void {
@@ -35,7 +32,7 @@ export function withMcpForm(cluster: Cluster, kind: Kind, { fields, form }: Show
     form.change(path, value)
     if (path.join() === 'body' && value === 'mcp') convertToMcp(form)
   }
-  if (!isMcp(form.spec)) return { fields: offersMcp(kind) ? fields : fields.map(withoutMcp), form: { ...form, change } }
+  if (!isMcp(form.spec)) return { fields, form: { ...form, change } }
   const shown = fields.filter(({ name }) => !unused.includes(name) || getAt(form.spec, [name]) !== undefined || hasFault(form, [name]))
   const inputs = { ...form.inputs, '/mcp/tools': () => <ToolPicker cluster={cluster.id} /> }
   const after = { ...form.after, '/security': <AgentKey cluster={cluster} /> }

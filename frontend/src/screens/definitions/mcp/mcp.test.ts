@@ -5,17 +5,8 @@ import { fieldsOf } from '../../../shared/form/model'
 import { acceptsSend } from '../../../shared/send/message'
 import { t } from '../../../text'
 import { clientConfiguration } from './client'
-import { offersMcp } from './creation'
 import { listedTools } from './listed'
 import { propertiesOf } from './schema'
-
-it.each([
-  ['a current cluster', { properties: { mcp: {} } }, true],
-  ['an older release', { properties: {} }, false],
-  ['a cluster with an older member', { 'properties': { mcp: {} }, 'x-unsupported': { mcp: true } }, false],
-])('whether %s offers MCP', (_, schema, want) => {
-  expect(offersMcp({ name: 'channel', schema })).toBe(want)
-})
 
 it('an MCP channel has tools instead of a service', () => {
   const spec = { body: 'mcp', mcp: { tools: [{ service: 'a', read_only: true }, { service: 'b' }, null] } }

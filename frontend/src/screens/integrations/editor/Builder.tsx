@@ -79,5 +79,5 @@ function Existing({ cluster, id, name, message }: { cluster: Cluster; id: string
 function WithGallery(props: Omit<ComponentProps<typeof Editor>, 'gallery'>) {
   const [name] = useState(/^[A-Za-z][\w.-]{0,59}$/.test(props.draft.model.name) ? props.draft.model.name : 'integration')
   const gallery = useQuery(galleryQuery(props.cluster.id, name))
-  return <Shown of={gallery} isNew>{(starters) => <Editor {...props} gallery={starters} />}</Shown>
+  return <Shown of={gallery}>{(starters) => <Editor {...props} gallery={starters} />}</Shown>
 }

@@ -32,7 +32,7 @@ export function Gallery({ cluster, onStart }: { cluster: Cluster; onStart: (draf
           value={search} onChange={(event) => setSearch(event.currentTarget.value)}
         />
       </div>
-      <Shown of={gallery} isNew>{({ items }) => <Jobs all={items} search={search} onChoose={setJob} />}</Shown>
+      <Shown of={gallery}>{({ items }) => <Jobs all={items} search={search} onChoose={setJob} />}</Shown>
       {job !== undefined && <NameDialog cluster={cluster.id} job={job} onStart={onStart} onClose={() => setJob(undefined)} />}
     </div>
   )

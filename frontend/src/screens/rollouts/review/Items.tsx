@@ -13,7 +13,6 @@ import { actorLabel, revisionReason } from '../../../shared/ui/recorded'
 import { Ago } from '../../../shared/ui/time'
 import { type Key, t } from '../../../text'
 import { itemLabel, usePlannedIntegrations } from '../labels'
-import { isOlder } from '../promotion'
 import { type Answer, withChoice } from './answers'
 import { CodeDiff } from './CodeDiff'
 import type { Plans } from './plans'
@@ -73,10 +72,9 @@ function Item({ row, scope }: RowProps): ReactNode {
       {item.field && <Values row={row} field={fieldAt(fields, item.field.split('.'))} />}
       <Explanation row={row} scope={scope} />
       {deselectedFor && <div className="review-wide small">{t('review.deselectedElsewhere', { names: deselectedFor })}</div>}
-      {item.op === 'rename' && isOlder(entry.plan) && <div className="review-wide small">{t('review.unsupportedRename')}</div>}
       {section === 'conflicts' && (
         <div className="review-wide row wrap review-choices" role="radiogroup" aria-label={item.id}>
-          {choicesOf(item, scope.source, isOlder(entry.plan)).map(([value, text]) => <Radio key={value} name={`${entry.id} ${row.key}`} label={text} checked={answer === value} onChange={() => choose(value)} />)}
+          {choicesOf(item, scope.source).map(([value, text]) => <Radio key={value} name={`${entry.id} ${row.key}`} label={text} checked={answer === value} onChange={() => choose(value)} />)}
         </div>
       )}
       {item.kind === 'package' && <div className="review-wide"><CodeDiff entry={entry} item={item} open={section !== 'retained' && item.op === 'update'} /></div>}

@@ -62,7 +62,7 @@ function ConflictsHead({ rows, scope }: { rows: Row[]; scope: Scope }): ReactNod
   )
 }
 
-const translated = new Set(['site_copied', 'site_retained', 'secret_restored', 'secret_missing', 'key_mismatch', 'older_release', 'two_revisions', 'security_removed', 'stops_running', 'reads_from_start'])
+const translated = new Set(['site_copied', 'site_retained', 'secret_restored', 'secret_missing', 'key_mismatch', 'security_removed', 'stops_running', 'reads_from_start'])
 /** The server's message follows as the detail, because it has counts or names that the code lacks. */
 const titled = new Set(['backlog', 'subscription', 'name_in_use', 'duplicate_id', 'possible_duplicate', 'invalid', 'undefined_variable'])
 
@@ -75,7 +75,6 @@ interface Naming {
 function textOf({ code, item = '', message }: MergeNotice, { plan, answers }: Planned, { kinds, integrations }: Naming): string {
   const label = itemLabel(item, kinds, integrations)
   if (titled.has(code)) return `${t(`review.notice.${code}` as Key, { item: label })}\n${message}`
-  if (code === 'older_release' && item) return message
   if (!translated.has(code)) return message
   const fields = plan.items.filter((one) => one.cause === 'site' && one.id.startsWith(`${item}/`) && !(one.id in answers.values)
     && (code === 'site_copied' ? one.action === 'copy' && one.source !== '•••' : one.action === 'retain' && one.source_changed))

@@ -30,7 +30,7 @@ interface Props {
   above?: (chosen: Planned[], plans: Plans) => ReactNode
   /** Shown next to the confirming button, unless something blocks it. */
   note?: (chosen: Planned[]) => string | undefined
-  aside: (entries: Entry[], plans: Plans) => ReactNode
+  aside?: (entries: Entry[], plans: Plans) => ReactNode
   onConfirm: (chosen: Planned[], others: Entry[]) => Promise<void> | void
 }
 
@@ -64,7 +64,7 @@ export function ReviewPage({ title, subtitle, source, candidates, planner, check
         </div>
         <div>
           <Panel title={t('home.title')}>{entries.map((one) => <ClusterRow key={one.id} entry={one} plans={plans} several={entries.length > 1} />)}</Panel>
-          {aside(entries, plans)}
+          {aside?.(entries, plans)}
         </div>
       </div>
       <div className="foot">

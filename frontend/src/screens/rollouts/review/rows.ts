@@ -54,13 +54,12 @@ function sectionOf(item: MergeItem, answers: Answers): Section {
   return answers.choices[item.id]?.section ?? (item.action === 'copy' ? 'changes' : 'retained')
 }
 
-/** The answers to a conflict, with their labels. A revert has no source, and an older release cannot promote a rename. */
-export function choicesOf(item: MergeItem, source: string | undefined, older: boolean): [Answer, string][] {
+/** The answers to a conflict, with their labels. A revert has no source. */
+export function choicesOf(item: MergeItem, source: string | undefined): [Answer, string][] {
   if (item.cause === 'older_source') return [['take', t('review.takeOlder')]]
   if (source === undefined) return [['take', t('review.restore')], ['keep', t('review.keep')]]
   const take = item.field || item.op === 'update' ? t('review.take', { name: source }) : t(`review.op.${item.op}`)
-  const others: [Answer, string][] = [['keep', t(item.op === 'create' && !item.field ? 'review.keepAbsent' : 'review.keep')], ['skip', t('review.skip')]]
-  return older && item.op === 'rename' ? others : [['take', take], ...others]
+  return [['take', take], ['keep', t(item.op === 'create' && !item.field ? 'review.keepAbsent' : 'review.keep')], ['skip', t('review.skip')]]
 }
 
 /** Omits the values that the user has entered, which their inputs show. */
