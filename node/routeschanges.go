@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/changeset"
@@ -19,6 +18,7 @@ import (
 	"signalbox.internal/node/internal/ops/promotion/promotionadmin"
 	"signalbox.internal/node/internal/ops/rehearsal/rehearsaladmin"
 	"signalbox.internal/node/internal/ops/specwarnings"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/odb"
 )
 

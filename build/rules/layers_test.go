@@ -23,7 +23,7 @@ const handlerLayer = "admin handlers"
 var layers = []layer{
 	{"libraries", []string{"cluster/...", "lb/...", "odb/...", "scheduler/..."}},
 	{"contracts", []string{
-		"node/admin/client", "node/api/...", "node/config", "node/internal/content", "node/internal/endpoint", "node/internal/integration/model", "node/internal/mediatype",
+		"node/admin/client", "node/api/...", "node/config", "node/internal/content", "node/internal/endpoint", "node/internal/integration/model", "node/internal/mediatype", "node/internal/promote",
 		"node/library/...", "node/ports", "node/resources", "node/sdk/...", "node/service", "node/systemd", "node/trace",
 		"node/wire/...",
 	}},

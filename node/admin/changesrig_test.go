@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/ops/backlog"
@@ -20,6 +19,7 @@ import (
 	"signalbox.internal/node/internal/ops/promotion"
 	"signalbox.internal/node/internal/ops/promotion/promotionadmin"
 	"signalbox.internal/node/internal/ops/specwarnings"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/storage/adoption"
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/service"

@@ -7,11 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/regenerate"
+	"signalbox.internal/node/internal/promote"
 )
 
 const generateLong = `Reads integration.yaml in a package folder, and writes the service, its test

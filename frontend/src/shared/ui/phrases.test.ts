@@ -15,7 +15,7 @@ test.each([
   ['odb/notifier.go', 'must be %s, got %.100q', ['a mail address such as ops@example.com', '"a; b"'], '"a; b" is not a mail address.'],
   ['odb/timetable/rule.go', '%q is not an IANA time zone; use a name such as %s', ['"Berlin"', 'Europe/Berlin'], '"Berlin" is not a known time zone. Use a name such as Europe/Berlin.'],
   ['odb/csvrules.go', 'must be an IANA time zone such as Europe/Berlin or UTC, got %.60q', ['"x"'], '"x" is not a known time zone.'],
-  ['node/api/promote/keypairs.go', '%s: the certificate does not match the private key in the field %s; set both together', ['certificate/shop/certificate', 'key'], 'The private key does not belong'],
+  ['node/internal/promote/keypairs.go', '%s: the certificate does not match the private key in the field %s; set both together', ['certificate/shop/certificate', 'key'], 'The private key does not belong'],
   ['node/internal/ops/access/account.go', '%s is the last account with the admin role; grant the role to another account first', ['ada'], 'ada is the last local administrator.'],
   ['node/internal/ops/access/session.go', 'incorrect account name or password', [], 'The account name or the password'],
   [claim, "incorrect code; use the one shown on this node's console. The code is invalidated after %d failed attempts", ['10'], 'a new one at every start'],

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/compare"
 	"signalbox.internal/node/internal/integration/editor"
@@ -15,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/rehearsal"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/wire"

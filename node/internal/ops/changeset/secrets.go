@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/backup"
 	"signalbox.internal/node/internal/ops/tunnel"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
 )

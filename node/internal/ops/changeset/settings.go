@@ -3,8 +3,8 @@ package changeset
 import (
 	"slices"
 
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/odb"
 )
 

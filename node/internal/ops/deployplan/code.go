@@ -9,11 +9,11 @@ import (
 	"strconv"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"

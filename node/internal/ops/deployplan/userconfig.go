@@ -6,9 +6,9 @@ import (
 	"slices"
 	"sync"
 
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/wire/projectapi"

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"signalbox.internal/node/api"
-	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/service"

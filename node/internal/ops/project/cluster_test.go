@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"signalbox.internal/node/api/merge"
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"signalbox.internal/node/api/merge"
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/api/merge"
-	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/odb"
 )
 

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/platform/instant"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/odb"
 )
 

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/deploy"
 )
 

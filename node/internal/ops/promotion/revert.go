@@ -6,11 +6,11 @@ import (
 	"strconv"
 
 	"signalbox.internal/node/api/merge"
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/compare"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/node/wire/promotionapi"

@@ -8,12 +8,12 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/ops/specwarnings"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 )

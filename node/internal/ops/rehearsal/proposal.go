@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"slices"
 
-	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
 )

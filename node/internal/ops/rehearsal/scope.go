@@ -8,8 +8,8 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/wire/rehearsalapi"
 	"signalbox.internal/odb"
 )

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"

@@ -7,9 +7,9 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/internal/traffic/samples"
 	"signalbox.internal/node/service"

@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"time"
 
-	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"

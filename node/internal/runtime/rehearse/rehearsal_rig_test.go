@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/payload/fileops"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/rehearse"

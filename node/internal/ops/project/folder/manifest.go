@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/deploy"
 )
 

@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api/merge"
-	"signalbox.internal/node/api/promote"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
 )

@@ -7,12 +7,12 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/merge"
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
 	"signalbox.internal/node/wire/projectapi"

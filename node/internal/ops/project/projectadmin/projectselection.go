@@ -3,9 +3,9 @@ package projectadmin
 import (
 	"fmt"
 
-	"signalbox.internal/node/api/promote"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/deployplan"
+	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/traffic/outgoing"

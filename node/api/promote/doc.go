@@ -1,5 +1,0 @@
-// Package promote has the steps before and after a merge: it exports a project, validates the
-// merged changes and compares source files.
-//
-// It performs no I/O, so the desktop app can run it for clusters of older releases.
-package promote
