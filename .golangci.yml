@@ -46,7 +46,7 @@ linters:
         leaves:
           list-mode: lax
           files: ["**/odb/*.go", "**/cluster/**", "**/lb/**", "**/node/library/**", "**/node/internal/platform/netguard/**", "**/node/internal/platform/problem/**", "!$test"]
-          allow: [signalbox.internal/cluster/clock$, signalbox.internal/odb/atomicfile$, signalbox.internal/odb/hostfs$, signalbox.internal/odb/bytesize$, signalbox.internal/odb/textlimit$, signalbox.internal/odb/backoff$, signalbox.internal/node/library/, signalbox.internal/lb/front$, signalbox.internal/lb/socket$, signalbox.internal/lb/upstream$, signalbox.internal/odb/keypair$, signalbox.internal/odb/protocol$, signalbox.internal/odb/shellword$, signalbox.internal/odb/syserr$, signalbox.internal/odb/textfile$, signalbox.internal/odb/timetable$, signalbox.internal/odb/timezone$]
+          allow: [signalbox.internal/cluster/clock$, signalbox.internal/odb/atomicfile$, signalbox.internal/odb/hostfs$, signalbox.internal/odb/bytesize$, signalbox.internal/odb/textlimit$, signalbox.internal/odb/backoff$, signalbox.internal/node/library/, signalbox.internal/lb/front$, signalbox.internal/lb/socket$, signalbox.internal/lb/upstream$, signalbox.internal/odb/keypair$, signalbox.internal/odb/protocol$, signalbox.internal/odb/shellword$, signalbox.internal/odb/syserr$, signalbox.internal/odb/textfile$, signalbox.internal/odb/timetable$, signalbox.internal/odb/timezone$, signalbox.internal/odb/yamltree$]
           deny:
             - pkg: signalbox.internal
               desc: this package is a leaf and imports nothing of ours; let node join the two
@@ -159,6 +159,8 @@ linters:
               desc: use crypto/rand for anything secret, math/rand/v2 otherwise
             - pkg: io/ioutil
               desc: use io and os
+            - pkg: github.com/goccy/go-yaml
+              desc: use odb/yamltree or go.yaml.in/yaml/v4
             - pkg: github.com/pkg/errors
               desc: use fmt.Errorf with %w
             - pkg: github.com/stretchr/testify

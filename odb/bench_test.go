@@ -29,6 +29,22 @@ func BenchmarkEncode(b *testing.B) {
 	}
 }
 
+func BenchmarkParseDocuments(b *testing.B) {
+	defs := make([]odb.Definition, 50_000)
+	for i := range defs {
+		defs[i] = odb.Definition{Kind: "channel", Name: fmt.Sprintf("c%05d", i), Spec: []byte(channelSpec)}
+	}
+	text, err := odb.FormatDocuments(defs)
+	if err != nil {
+		b.Fatal(err)
+	}
+	for b.Loop() {
+		if _, err := odb.ParseDocuments("f.yaml", text); err != nil {
+			b.Fatal(err)
+		}
+	}
+}
+
 func BenchmarkNewSnapshot(b *testing.B) {
 	defs := make([]odb.Definition, 5000)
 	for i := range defs {

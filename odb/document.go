@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/odb/textfile"
+	"signalbox.internal/odb/yamltree"
 )
 
 // Document is a definition as a file shows it.
@@ -19,8 +20,8 @@ type Document struct {
 // What one file may hold.
 const (
 	maxFile         = 64 << 20 // bytes
-	maxDocument     = 4 << 20  // bytes, of the YAML and of what its aliases make of it
-	maxDocumentDeep = 50       // levels
+	maxDocument     = 4 << 20  // bytes of YAML
+	maxDocumentDeep = yamltree.MaxDepth
 )
 
 // ParseDocuments reads the YAML or JSON documents of one file. It checks their

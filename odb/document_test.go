@@ -144,13 +144,12 @@ func TestParseDocumentsFaults(t *testing.T) {
 		"tab, named":         {"kind: a\nname: b\nspec:\n\tx: hunter2\n", "starts with a tab"},
 		"no-break space":     {"kind:\u00a0a\nname: b\n", "no-break space (U+00A0)"},
 		"not closed":         {"kind: a\nname: b\nspec: {x: [1, 2\n", "line 3"},
-		"tag":                {"kind: a\nname: b\nspec:\n  x: !!binary aGVsbG8=\n", "line 4, column 6: the tag !!binary is not supported"},
-		"own tag":            {"kind: a\nname: b\nspec: !thing {}\n", "the tag !thing is not supported"},
+		"tag":                {"kind: a\nname: b\nspec:\n  x: !!binary aGVsbG8=\n", "line 4, column 6: the only supported tag is !!str"},
+		"own tag":            {"kind: a\nname: b\nspec: !hunter2 {}\n", "line 3, column 7: the only supported tag is !!str"},
 		"merge key":          {"kind: a\nname: b\nspec:\n  x: &p {q: 1}\n  y:\n    <<: *p\n", "line 6, column 5: merge keys (<<) are not supported"},
-		"unknown alias":      {"kind: a\nname: b\nspec:\n  x: *p\n", "line 4"},
+		"unknown alias":      {"kind: a\nname: b\nspec:\n  x: *hunter2\n", "line 4"},
 		"alias of another":   {"kind: a\nname: &n b\n---\nkind: a\nname: *n\n", "line 5"},
 		"alias in itself":    {"kind: a\nname: b\nspec:\n  x: &p [*p]\n", `line 4, column 10: alias "p" refers to a value that contains it`},
-		"long list":          {strings.Repeat("- {kind: a, name: b}\n", 3000), "with a line of --- between them"},
 		"not UTF-8":          {"kind: a\nname: \xff\n", "not valid UTF-8"},
 		"JSON, twice":        {"{\"kind\":\"a\",\n\"name\":\"b\",\"name\":\"c\"}", `line 2: duplicate key "name"`},
 		"JSON array of text": {`["hunter2"]`, "got a string"},
@@ -188,21 +187,21 @@ func TestParseDocumentsIsBounded(t *testing.T) {
 	}
 	long := "kind: a\nname: b\nspec:\n  a: &a " + strings.Repeat("x", 100_000) + "\n  b: [" + strings.Repeat("*a,", 100) + "]\n"
 	for name, text := range map[string]string{
-		"billion laughs":      laughs,
-		"long text, often":    long,
-		"lists in lists":      head + strings.Repeat("[", 1_000_000),
-		"closed lists":        head + strings.Repeat("[", 5000) + strings.Repeat("]", 5000),
-		"objects in objects":  head + strings.Repeat("{a: ", 5000),
-		"dashes":              head + "\n    " + strings.Repeat("- ", 5000) + "x",
-		"question marks":      head + "\n    " + strings.Repeat("? ", 5000) + "x",
-		"indents":             deepIndent(2000),
-		"many keys":           manyLines("  k%d: x\n", 100_000),
-		"a large document":    head + strings.Repeat("x", 5_000_000),
-		"too many documents":  strings.Repeat("---\nkind: a\nname: b\n", odb.MaxDefinitions+1),
-		"a large file":        strings.Repeat("#", 65<<20),
-		"JSON lists in lists": strings.Repeat("[", 1_000_000) + strings.Repeat("]", 1_000_000),
-		"anchors":             head + strings.Repeat("&a ", 5000) + "x",
-		"tags":                head + strings.Repeat("!a ", 5000) + "x",
+		"billion laughs":       laughs,
+		"long text, often":     long,
+		"lists in lists":       head + strings.Repeat("[", 1_000_000),
+		"closed lists":         head + strings.Repeat("[", 5000) + strings.Repeat("]", 5000),
+		"objects in objects":   head + strings.Repeat("{a: ", 5000),
+		"dashes":               head + "\n    " + strings.Repeat("- ", 5000) + "x",
+		"question marks":       head + "\n    " + strings.Repeat("? ", 5000) + "x",
+		"indents":              deepIndent(2000),
+		"a key twice, at last": manyLines("  k%d: x\n", 100_000) + "  k0: x\n",
+		"a large document":     head + strings.Repeat("x", 5_000_000),
+		"too many documents":   strings.Repeat("---\nkind: a\nname: b\n", odb.MaxDefinitions+1),
+		"a large file":         strings.Repeat("#", 65<<20),
+		"JSON lists in lists":  strings.Repeat("[", 1_000_000) + strings.Repeat("]", 1_000_000),
+		"anchors":              head + strings.Repeat("&a ", 5000) + "x",
+		"tags":                 head + strings.Repeat("!a ", 5000) + "x",
 	} {
 		t.Run(name, func(t *testing.T) {
 			began := time.Now()
@@ -219,6 +218,13 @@ func TestParseDocumentsIsBounded(t *testing.T) {
 			}
 			testkit.Within(t, "parsing", took, time.Minute)
 		})
+	}
+}
+
+func TestParseDocumentsLongList(t *testing.T) {
+	docs, err := odb.ParseDocuments("f.yaml", []byte(strings.Repeat("- {kind: a, name: b}\n", 50_000)))
+	if err != nil || len(docs) != 50_000 {
+		t.Errorf("ParseDocuments() gave %d documents, %v; want 50000", len(docs), err)
 	}
 }
 

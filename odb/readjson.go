@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"signalbox.internal/odb/yamltree"
 )
 
 // readJSON reads the JSON values of a text. Unlike encoding/json alone it
@@ -50,15 +52,13 @@ func (r *jsonReader) value(depth int) (any, error) {
 		return t, nil
 	}
 	if depth == maxDocumentDeep {
-		return nil, errTooDeep
+		return nil, yamltree.ErrTooDeep
 	}
 	if delim == '[' {
 		return r.list(depth + 1)
 	}
 	return r.object(depth + 1)
 }
-
-var errTooDeep = fmt.Errorf("nesting exceeds %d levels", maxDocumentDeep)
 
 func (r *jsonReader) list(depth int) (any, error) {
 	out := []any{}

@@ -1,7 +1,7 @@
 package odb
 
 // ParseYAML reads one YAML document that is not ours: what JSON would give, with
-// numbers as [json.Number]. It is bounded like [ParseDocuments] in size, parts and
+// numbers as [json.Number]. It is bounded like [ParseDocuments] in size and
 // depth, and its errors tell the line and never quote the text. line is how many
 // lines of the file stand before text. An empty document is nil.
 func ParseYAML(text string, line int) (any, error) {

@@ -6,12 +6,15 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"regexp"
+	"strconv"
 	"strings"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 
 	"signalbox.internal/node/cli/screen"
 	numbers "signalbox.internal/node/library/number"
+	"signalbox.internal/odb/yamltree"
 )
 
 // The forms of output.
@@ -90,69 +93,59 @@ func JSONToYAML(text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("write YAML: %w", err)
 	}
-	out, err := yaml.MarshalWithOptions(tree, yaml.IndentSequence(false), yaml.UseLiteralStyleIfMultiline(true))
+	out, err := yaml.Dump(tree, yaml.WithLineWidth(-1), yaml.WithQuotePreference(yaml.QuoteDouble))
 	if err != nil {
 		return nil, fmt.Errorf("write YAML: %w", err)
 	}
 	return out, nil
 }
 
-// ordered decodes one JSON value with its objects as ordered lists.
-func ordered(d *json.Decoder) (any, error) {
+// yaml11Value matches the strings that only YAML 1.1 reads as a boolean or a number.
+var yaml11Value = regexp.MustCompile(`(?i)^(y|n|yes|no|on|off|[-+]?\d[\d_]*(:[0-5]?\d)+(\.[\d_]*)?)$`)
+
+// ordered decodes one JSON value as a YAML node, which retains the order of keys.
+func ordered(d *json.Decoder) (*yaml.Node, error) {
 	t, err := d.Token()
 	if err != nil {
 		return nil, err
 	}
-	switch t {
-	case json.Delim('{'):
-		obj := yaml.MapSlice{}
-		for d.More() {
-			key, err := d.Token()
-			if err != nil {
-				return nil, err
-			}
-			value, err := ordered(d)
-			if err != nil {
-				return nil, err
-			}
-			obj = append(obj, yaml.MapItem{Key: key, Value: value})
+	n := &yaml.Node{Kind: yaml.ScalarNode}
+	switch t := t.(type) {
+	case json.Delim:
+		n.Kind = yaml.SequenceNode
+		if t == '{' {
+			n.Kind = yaml.MappingNode
 		}
-		_, err := d.Token()
-		return obj, err
-	case json.Delim('['):
-		items := []any{}
 		for d.More() {
-			value, err := ordered(d)
+			child, err := ordered(d)
 			if err != nil {
 				return nil, err
 			}
-			items = append(items, value)
+			n.Content = append(n.Content, child)
 		}
-		_, err := d.Token()
-		return items, err
+		_, err = d.Token()
+	case string:
+		n.Tag, n.Value = "!!str", t
+		if yaml11Value.MatchString(t) {
+			n.Style = yaml.DoubleQuotedStyle
+		}
+	case json.Number:
+		n.Value = yamlNumber(t)
+	case bool:
+		n.Value = strconv.FormatBool(t)
+	default:
+		n.Value = "null"
 	}
-	if n, ok := t.(json.Number); ok {
-		return yamlNumber(n), nil
-	}
-	return t, nil
+	return n, err
 }
 
-// yamlDigits is a number that is written as it is.
-type yamlDigits string
-
-// MarshalYAML implements [yaml.BytesMarshaler].
-func (n yamlDigits) MarshalYAML() ([]byte, error) { return []byte(n), nil }
-
 // yamlNumber keeps every digit. Numbers with an exponent are written as YAML likes them.
-func yamlNumber(n json.Number) any {
-	if i, err := n.Int64(); err == nil {
-		return i
-	}
+func yamlNumber(n json.Number) string {
 	if plain := numbers.Plain(n.String()); plain == n.String() || !numbers.Held(plain) {
-		return yamlDigits(plain)
+		return plain
 	}
 	if f, err := n.Float64(); err == nil {
-		return f
+		return strconv.FormatFloat(f, 'g', -1, 64)
 	}
 	return n.String()
 }
@@ -171,11 +164,12 @@ func ReadAll(r io.Reader, limit int64) ([]byte, error) {
 
 // YAMLToJSON reads one YAML or JSON object.
 func YAMLToJSON(text string) (json.RawMessage, error) {
-	var obj map[string]any
-	if err := yaml.UnmarshalWithOptions([]byte(text), &obj, yaml.Strict()); err != nil {
-		return nil, errors.New(yaml.FormatError(err, false, true))
+	tree, err := yamltree.Read(text, yamltree.Options{Extended: true})
+	if err != nil {
+		return nil, err
 	}
-	if obj == nil {
+	obj, ok := tree.(map[string]any)
+	if !ok {
 		return nil, errors.New("expected an object")
 	}
 	raw, err := json.Marshal(obj)

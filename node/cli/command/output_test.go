@@ -2,9 +2,10 @@ package command
 
 import (
 	"encoding/json"
+	"slices"
 	"testing"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 )
 
 func TestYAMLKeepsOrderAndValues(t *testing.T) {
@@ -13,13 +14,13 @@ func TestYAMLKeepsOrderAndValues(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var keys yaml.MapSlice
-	if err := yaml.UnmarshalWithOptions(out, &keys, yaml.UseOrderedMap()); err != nil {
+	var document yaml.Node
+	if err := yaml.Load(out, &document); err != nil {
 		t.Fatalf("%v in\n%s", err, out)
 	}
 	var order string
-	for _, k := range keys {
-		order += k.Key.(string) + " "
+	for pair := range slices.Chunk(document.Content[0].Content, 2) {
+		order += pair[0].Value + " "
 	}
 	if want := "z a text num yes big e "; order != want {
 		t.Errorf("order is %q, want %q:\n%s", order, want, out)
@@ -41,6 +42,15 @@ func TestYAMLKeepsOrderAndValues(t *testing.T) {
 		if string(x) != string(y) {
 			t.Errorf("%s is %s, want %s:\n%s", key, x, y, out)
 		}
+	}
+}
+
+// Scripts may read the output with a parser of YAML 1.1.
+func TestYAMLQuotesAmbiguousStrings(t *testing.T) {
+	got, err := JSONToYAML([]byte(`[{"on":["no","12:30","010","2027-01-08","","a b"],"text":"a\nb\n","none":[]}]`))
+	const want = "- \"on\":\n  - \"no\"\n  - \"12:30\"\n  - \"010\"\n  - \"2027-01-08\"\n  - \"\"\n  - a b\n  text: |\n    a\n    b\n  none: []\n"
+	if err != nil || string(got) != want {
+		t.Errorf("JSONToYAML() = %v\n%s\nwant\n%s", err, got, want)
 	}
 }
 

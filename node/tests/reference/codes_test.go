@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/goccy/go-yaml"
+	"go.yaml.in/yaml/v4"
 )
 
 const codesFile = "node/tests/reference/text/error-codes.yaml"
@@ -29,7 +29,7 @@ type codeEntry struct {
 
 func writeCodes(t *testing.T, p *page, src *sources) {
 	var sections []codeSection
-	if err := yaml.UnmarshalWithOptions([]byte(readFile(t, filepath.Join(root, codesFile))), &sections, yaml.Strict()); err != nil {
+	if err := yaml.Load([]byte(readFile(t, filepath.Join(root, codesFile))), &sections, yaml.WithKnownFields()); err != nil {
 		t.Fatalf("%s: %v", codesFile, err)
 	}
 	for _, mismatch := range codeMismatches(sections, scanCodes(src)) {

@@ -22,7 +22,7 @@ var (
 )
 
 // parse reads JSON or YAML and checks the OpenAPI version. odb.ParseYAML is not used, because
-// its parser is too slow for large documents.
+// published documents are larger and deeper than it allows, and some repeat keys.
 func parse(document string) (node, error) {
 	if len(document) > MaxSize {
 		return node{}, errors.New("it is larger than 16 MiB; remove the paths that you do not need")

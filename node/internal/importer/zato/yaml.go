@@ -72,8 +72,8 @@ type piece struct {
 	line int // lines before it
 }
 
-// parseYAML reads a file in pieces, an object at a time: the parser's time grows
-// with the square of what it sees at once, and an object knows its line. A file
+// parseYAML reads a file in pieces, an object at a time: that bounds the parser's
+// memory in a large export, and an object knows its line. A file
 // that cannot be taken apart so (flow style, anchors used across objects) is read
 // as a whole.
 func parseYAML(text string) ([]section, error) {

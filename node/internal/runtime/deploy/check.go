@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textfile"
+	"signalbox.internal/odb/yamltree"
 )
 
 // Checked is what the deployment of a package would do.
@@ -133,8 +134,8 @@ func settingsMessage(src Source, err error) engine.Message {
 	if at, ok := errors.AsType[*textfile.Fault](said); ok {
 		return engine.Message{File: settingsFile, Line: at.Line, Column: at.Column, Text: at.Advice()}
 	}
-	if m, _ := src.settingsSyntax(said); m.Line > 0 {
-		return m
+	if at, ok := errors.AsType[*yamltree.Error](said); ok {
+		return engine.Message{File: settingsFile, Line: at.Line, Column: at.Column, Text: at.Reason}
 	}
 	return engine.Message{Text: err.Error()}
 }

@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -15,11 +14,10 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/goccy/go-yaml"
-
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textfile"
+	"signalbox.internal/odb/yamltree"
 )
 
 // Limits of a package.
@@ -46,11 +44,9 @@ const nameEntry = ".package"
 
 // packageFile is the content of [settingsFile].
 type packageFile struct {
-	Name     string         `yaml:"name"`
-	Settings map[string]any `yaml:"settings"`
-	Zato     any            `yaml:"zato"` // the profile, which the Python engine reads
-
-	Include []string `yaml:"include"` // shared folders, which [FindPackages] bundles
+	Name     string
+	Settings map[string]any
+	Include  []string // shared folders, which [FindPackages] bundles
 }
 
 // Check reports what is wrong with a source, turns its files in UTF-16 into UTF-8, and
@@ -58,11 +54,8 @@ type packageFile struct {
 func (s *Source) Check() (map[string]any, error) {
 	s.toUTF8()
 	file, err := s.settings()
-	if m, hinted := s.settingsSyntax(err); hinted {
-		return nil, s.invalid("read %s: line %d, column %d: %s", settingsFile, m.Line, m.Column, m.Text)
-	}
 	if err != nil {
-		return nil, s.invalid("read %s: %s", settingsFile, yaml.FormatError(err, false, true))
+		return nil, s.invalid("read %s: %w", settingsFile, err)
 	}
 	if file.Include != nil {
 		return nil, s.invalid("the folders under include in %s were not bundled; use signalbox deploy, with the key at the start of a line, or copy them into the package", settingsFile)
@@ -119,65 +112,58 @@ func IsPlainPath(name string) bool {
 	return fs.ValidPath(name) && name != "." && !strings.ContainsAny(name, "\\\x00")
 }
 
-// settings reads the settings file; an error may be a [yaml.Error], with a place.
+// settings reads the settings file. An error is a [*textfile.Fault] or a [*yamltree.Error].
 func (s *Source) settings() (packageFile, error) {
 	var file packageFile
-	raw, ok := s.Files[settingsFile]
-	if !ok {
-		return file, nil
-	}
+	raw := s.Files[settingsFile]
 	text, err := textfile.Decode(raw)
 	if err != nil && !s.stored {
 		return file, err
 	}
 	if err != nil {
-		text = string(raw)
+		text = string(bytes.Runes(raw))
 	}
-	text = textfile.Lines(text)
-	if err := yaml.UnmarshalWithOptions([]byte(text), &file, yaml.Strict()); err != nil || len(file.Settings) == 0 {
+	document, err := yamltree.Parse(textfile.Lines(text), yamltree.Options{Extended: true})
+	if err != nil {
 		return file, err
 	}
-	if whole, err := odb.ParseYAML(text, 0); err == nil { // else its numbers stay as they are
-		if fields, ok := whole.(map[string]any); ok {
-			withDigits(file.Settings, fields["settings"])
+	tree, err := document.Value()
+	if err != nil || tree == nil {
+		return file, err
+	}
+	fields, ok := tree.(map[string]any)
+	if !ok {
+		return file, document.ErrorAt("", "expected keys such as name and settings")
+	}
+	for _, key := range slices.Sorted(maps.Keys(fields)) {
+		if reason := file.set(key, fields[key]); reason != "" {
+			return file, document.ErrorAt(key, reason)
 		}
 	}
 	return file, nil
 }
 
-// settingsSyntax locates a YAML error in the settings file; Line is 0 for any other error. hinted
-// reports that the text names a tab or a no-break space as the cause.
-func (s *Source) settingsSyntax(err error) (m engine.Message, hinted bool) {
-	at, ok := errors.AsType[yaml.Error](err)
-	if !ok || at.GetToken() == nil || at.GetToken().Position == nil {
-		return m, false
+// set stores a top-level value, or returns why it is invalid.
+func (f *packageFile) set(key string, value any) (reason string) {
+	object, isObject := value.(map[string]any)
+	list, isList := value.([]any)
+	switch {
+	case !slices.Contains([]string{"name", "settings", "include", "zato"}, key):
+		return fmt.Sprintf("unknown field %.60q; use name, settings, include or zato", key)
+	case value == nil, key == "zato": // the Python engine reads the profile
+	case key == "name" && !isObject && !isList:
+		f.Name = yamltree.Text(value)
+	case key == "settings" && isObject:
+		f.Settings = object
+	case key == "include" && isList:
+		f.Include = make([]string, len(list))
+		for i, folder := range list {
+			f.Include[i] = yamltree.Text(folder)
+		}
+	default:
+		return key + " has the wrong type; name is a string, settings has keys with values, and include is a list"
 	}
-	text, _ := textfile.Decode(s.Files[settingsFile]) //nolint:errcheck // without the text, there is no hint
-	p := at.GetToken().Position
-	hint := textfile.YAMLSpaceHint(textfile.Lines(text), p.Line)
-	return engine.Message{File: settingsFile, Line: p.Line, Column: p.Column, Text: at.GetMessage() + hint}, hint != ""
-}
-
-// withDigits puts the digits that as has in the place of fractions within value, since a 64-bit
-// float does not hold all of them. It returns what takes the place of value itself.
-func withDigits(value, as any) any {
-	switch v := value.(type) {
-	case float64:
-		if n, ok := as.(json.Number); ok {
-			return n
-		}
-	case map[string]any:
-		from, _ := as.(map[string]any)
-		for name, one := range v {
-			v[name] = withDigits(one, from[name])
-		}
-	case []any:
-		from, _ := as.([]any)
-		for i, one := range v[:min(len(v), len(from))] {
-			v[i] = withDigits(one, from[i])
-		}
-	}
-	return value
+	return ""
 }
 
 func (s *Source) invalid(format string, args ...any) error {

@@ -3,16 +3,14 @@ package python
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"net/http"
-
-	"github.com/goccy/go-yaml"
 
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textfile"
+	"signalbox.internal/odb/yamltree"
 )
 
 // maxAsync limits the asynchronous calls of one package that are waiting or running.
@@ -21,14 +19,13 @@ const maxAsync = 1000
 // zatoProfile returns the zato field of signalbox.yaml, or "" if it is not set.
 func zatoProfile(src engine.Source) (string, error) {
 	const name = "signalbox.yaml"
-	var file struct {
-		Zato any `yaml:"zato"`
-	}
-	text, _ := textfile.Decode(src.Files[name]) //nolint:errcheck // deployment has validated the file
-	if yaml.Unmarshal([]byte(textfile.Lines(text)), &file) != nil || file.Zato == nil {
+	text, _ := textfile.Decode(src.Files[name])                                      //nolint:errcheck // deployment has validated the file
+	tree, _ := yamltree.Read(textfile.Lines(text), yamltree.Options{Extended: true}) //nolint:errcheck // as above
+	file, _ := tree.(map[string]any)
+	if file["zato"] == nil {
 		return "", nil
 	}
-	switch profile := fmt.Sprint(file.Zato); profile {
+	switch profile := yamltree.Text(file["zato"]); profile {
 	case "3", "3.0":
 		return "3.0", nil
 	case "3.2", "4.1":
