@@ -11,6 +11,7 @@ import (
 
 	"signalbox.internal/app/private"
 	"signalbox.internal/app/problem"
+	"signalbox.internal/odb/textfile"
 )
 
 // ImportClusters is a file with clusters, and what of it shall be taken.
@@ -182,7 +183,7 @@ func (a *App) replace(r *http.Request, one *ImportedCluster) error {
 // parseClusters reads a file with clusters: strangers' bytes. A cluster that cannot be
 // read does not spoil the others.
 func parseClusters(text string) ([]ImportedCluster, error) {
-	text = strings.TrimSpace(strings.TrimPrefix(text, "\ufeff"))
+	text = strings.TrimSpace(textfile.TrimMark(text))
 	switch {
 	case text == "":
 		return nil, errors.New("the file is empty")

@@ -36,8 +36,7 @@ func csvText(label string, data []byte) (string, error) {
 	}
 	text, err := charset.UTF8(guess, data)
 	if e, ok := errors.AsType[*fault.Error](err); ok && e.Code == "charset.invalid" {
-		return "", fault.New(e.Code, "%s; set the charset, for example to windows-1252", e.Message).
-			With(ordered.Of("option", "charset"))
+		return "", fault.New(e.Code, "%s", e.Message).With(ordered.Of("option", "charset"))
 	}
 	return string(text), err
 }

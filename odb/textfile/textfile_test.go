@@ -51,8 +51,8 @@ func TestDecodeRefuses(t *testing.T) {
 		"behind a real U+FFFD":  {"\ufffd\xfc", 1, 2, "not valid UTF-8"},
 		"half a letter":         {"abc\xc3", 1, 4, "not valid UTF-8"},
 		"UTF-16 added by >>":    {"a: b\n" + inUTF16(binary.LittleEndian, "c: d\r\n"), 2, 2, "UTF-16 without a byte order mark"},
-		"UTF-8 added to UTF-16": {inUTF16(binary.LittleEndian, "\ufeffa\r\nb") + "c", 2, 2, "starts as UTF-16"},
-		"half a pair":           {inUTF16(binary.LittleEndian, "\ufeffab") + "\x3d\xd8", 1, 3, "invalid UTF-16"},
+		"UTF-8 added to UTF-16": {inUTF16(binary.LittleEndian, "\ufeffa\r\nb") + "c", 2, 2, "continues in another encoding"},
+		"half a pair":           {inUTF16(binary.LittleEndian, "\ufeffab") + "\x3d\xd8", 1, 3, "the text is damaged"},
 		"UTF-16 without a mark": {inUTF16(binary.LittleEndian, "ab"), 1, 2, "UTF-16 without a byte order mark"},
 		"UTF-32":                {"\xff\xfe\x00\x00a\x00\x00\x00", 1, 1, "starts as UTF-16"},
 	} {

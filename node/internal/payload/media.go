@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/mediatype"
+	"signalbox.internal/odb/textfile"
 )
 
 // Accepted lists the media types of a body setting; nil when it takes any type,
@@ -73,7 +74,7 @@ func MediaOfMessage(mediaType, setting string) Media {
 
 // sniff says what a body without a type is: XML when it begins with <, else JSON.
 func sniff(body []byte) string {
-	if bytes.HasPrefix(bytes.TrimLeft(bytes.TrimPrefix(body, []byte("\ufeff")), " \t\r\n"), []byte("<")) {
+	if bytes.HasPrefix(bytes.TrimLeft(textfile.TrimMark(body), " \t\r\n"), []byte("<")) {
 		return XML
 	}
 	return JSON

@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"signalbox.internal/node/library/hl7"
+	"signalbox.internal/odb/textfile"
 )
 
 // TextCharset returns the label of the character set in which a body of plain text, CSV or HL7 is
@@ -19,7 +20,7 @@ func (r *Rules) TextCharset(body []byte, m Media) (label string, ok bool) {
 	default:
 		return "", false
 	}
-	if bytes.HasPrefix(body, []byte("\ufeff")) {
+	if bytes.HasPrefix(body, []byte(textfile.Mark)) {
 		return "", true
 	}
 	return label, true

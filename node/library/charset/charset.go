@@ -5,30 +5,22 @@
 // East Asia. It does not guess: a set is named by the caller, by a byte order mark or
 // by an XML declaration. What a set does not define is an error in both directions,
 // never a replacement character.
-// It imports only library/fault.
+// It imports only library/fault and odb/textfile, which does the decoding.
 package charset
 
 import (
-	"bytes"
-	"encoding/binary"
+	"cmp"
+	"errors"
 	"regexp"
 	"strings"
-	"unicode/utf16"
-	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
 	"golang.org/x/text/encoding/htmlindex"
 	"golang.org/x/text/encoding/ianaindex"
-	"golang.org/x/text/transform"
+	"golang.org/x/text/encoding/unicode"
 
 	"signalbox.internal/node/library/fault"
-)
-
-var (
-	bomUTF8    = []byte{0xEF, 0xBB, 0xBF}
-	bomUTF16BE = []byte{0xFE, 0xFF}
-	bomUTF16LE = []byte{0xFF, 0xFE}
+	"signalbox.internal/odb/textfile"
 )
 
 // UTF8 gives data as UTF-8 without a byte order mark. A mark in data wins over the
@@ -36,34 +28,64 @@ var (
 // bytes that do not belong to the set have "charset.invalid". The result may share
 // memory with data.
 func UTF8(label string, data []byte) ([]byte, error) {
-	switch {
-	case bytes.HasPrefix(data, bomUTF8):
-		return checkUTF8(data[len(bomUTF8):])
-	case bytes.HasPrefix(data, bomUTF16BE):
-		return fromUTF16(data[len(bomUTF16BE):], binary.BigEndian)
-	case bytes.HasPrefix(data, bomUTF16LE):
-		return fromUTF16(data[len(bomUTF16LE):], binary.LittleEndian)
+	set, err := choose(label, data)
+	if err != nil {
+		return nil, err
 	}
-	switch name := normal(label); name {
-	case "utf-8":
-		return checkUTF8(data)
-	case "us-ascii":
-		return fromASCII(data)
-	case "utf-16be", "utf-16":
-		return fromUTF16(data, binary.BigEndian)
-	case "utf-16le":
-		return fromUTF16(data, binary.LittleEndian)
-	default:
-		enc, err := find(name, label)
-		if err != nil {
-			return nil, err
-		}
-		if cm, ok := enc.(*charmap.Charmap); ok {
-			return fromOneByte(cm, name, data)
-		}
-		return fromMany(enc, name, data)
-	}
+	text, err := textfile.ToUTF8(data, set.Encoding)
+	return text, set.explain(err, 0)
 }
+
+// characterSet is the encoding of one text.
+type characterSet struct {
+	encoding.Encoding
+	name string
+	mark int // the size of the text's byte order mark
+}
+
+// choose returns the character set of a text that starts with head.
+func choose(label string, head []byte) (set characterSet, err error) {
+	set.name = normal(label)
+	set.Encoding, set.mark = textfile.Marked(head, nil)
+	if set.Encoding == nil {
+		set.Encoding, err = find(set.name, label)
+	}
+	switch set.Encoding {
+	case textfile.UTF8:
+		set.name = "utf-8"
+	case markedUTF16:
+		set.Encoding, set.name = textfile.UTF16BE, "utf-16"
+	case textfile.UTF16BE, textfile.UTF16LE:
+		set.name = "utf-16"
+	}
+	return set, err
+}
+
+// markedUTF16 is what the label utf-16 names: big endian, unless a byte order mark says otherwise.
+var markedUTF16 = unicode.UTF16(unicode.BigEndian, unicode.UseBOM)
+
+// explain adds the code and the remedy to an error of decoding the bytes from an offset on.
+func (s characterSet) explain(err error, from int) error {
+	if at, ok := errors.AsType[*textfile.Fault](err); ok {
+		return s.invalid(from + at.Offset)
+	}
+	return err
+}
+
+func (s characterSet) invalid(at int) error {
+	remedy := "set the charset in which the text was saved"
+	if s.mark > 0 {
+		remedy = "the byte order mark overrides the charset, so save the text again as UTF-8"
+	} else if s.Encoding == textfile.UTF8 {
+		remedy = "set the charset, for example to windows-1252"
+	}
+	cause := fault.New("charset.invalid", "byte %d is not valid in %s", at, s.name)
+	return fault.New(cause.Code, "%s; %s", cause.Message, remedy).
+		With(map[string]any{"charset": s.name, "offset": at}).Because(cause)
+}
+
+// WithoutRemedy shortens an error of [UTF8] for a caller that names its own setting.
+func WithoutRemedy(err error) error { return cmp.Or(errors.Unwrap(err), err) }
 
 // normal gives a label in lower case, the sets that are read here by one name each.
 func normal(label string) string {
@@ -113,6 +135,9 @@ func respelled(name string) string {
 // find looks a set up. IANA's registry comes first, for the web takes windows-1252 for
 // ISO-8859-1; the web's list adds the names that Windows, Java and .NET write.
 func find(name, label string) (encoding.Encoding, error) {
+	if name == "utf-8" { // most calls need no lookup
+		return textfile.UTF8, nil
+	}
 	for _, try := range []string{name, strings.ReplaceAll(name, "_", "-"), respelled(name)} {
 		if enc, err := ianaindex.IANA.Encoding(try); err == nil && enc != nil {
 			return enc, nil
@@ -122,78 +147,4 @@ func find(name, label string) (encoding.Encoding, error) {
 		}
 	}
 	return nil, fault.New("charset.unknown", "unknown character set %s", fault.Quote(label))
-}
-
-func invalid(name string, at int) error {
-	return fault.New("charset.invalid", "byte %d is not valid in %s", at, name).
-		With(map[string]any{"charset": name, "offset": at})
-}
-
-func checkUTF8(data []byte) ([]byte, error) {
-	if utf8.Valid(data) {
-		return data, nil
-	}
-	for at := 0; ; {
-		r, size := utf8.DecodeRune(data[at:])
-		if r == utf8.RuneError && size <= 1 {
-			return nil, invalid("utf-8", at)
-		}
-		at += size
-	}
-}
-
-func fromASCII(data []byte) ([]byte, error) {
-	for at, b := range data {
-		if b >= utf8.RuneSelf {
-			return nil, invalid("us-ascii", at)
-		}
-	}
-	return data, nil
-}
-
-func fromOneByte(cm *charmap.Charmap, name string, data []byte) ([]byte, error) {
-	out := make([]byte, 0, len(data)+len(data)/8)
-	for at, b := range data {
-		r := cm.DecodeByte(b)
-		if r == utf8.RuneError {
-			return nil, invalid(name, at)
-		}
-		out = utf8.AppendRune(out, r)
-	}
-	return out, nil
-}
-
-// fromMany reads a set whose characters have several bytes.
-func fromMany(enc encoding.Encoding, name string, data []byte) ([]byte, error) {
-	out, _, err := transform.Bytes(enc.NewDecoder(), data)
-	if err != nil {
-		return nil, invalid(name, len(data))
-	}
-	if at := bytes.IndexRune(out, utf8.RuneError); at >= 0 {
-		before, _, _ := transform.Bytes(enc.NewEncoder(), out[:at])
-		return nil, invalid(name, min(len(before), len(data)-1))
-	}
-	return out, nil
-}
-
-func fromUTF16(data []byte, order binary.ByteOrder) ([]byte, error) {
-	if len(data)%2 != 0 {
-		return nil, invalid("utf-16", len(data)-1)
-	}
-	out := make([]byte, 0, len(data))
-	for at := 0; at < len(data); at += 2 {
-		r := rune(order.Uint16(data[at:]))
-		if utf16.IsSurrogate(r) {
-			if at+4 > len(data) {
-				return nil, invalid("utf-16", at)
-			}
-			pair := utf16.DecodeRune(r, rune(order.Uint16(data[at+2:])))
-			if pair == utf8.RuneError {
-				return nil, invalid("utf-16", at)
-			}
-			r, at = pair, at+2
-		}
-		out = utf8.AppendRune(out, r)
-	}
-	return out, nil
 }

@@ -1,6 +1,7 @@
 package charset
 
 import (
+	"strings"
 	"testing"
 
 	"signalbox.internal/node/library/fault"
@@ -22,6 +23,7 @@ func TestUTF8(t *testing.T) {
 		"utf-16 mark":     {"", "\xff\xfez\x01", "ź", ""},
 		"utf-16 big":      {"utf-16", "\x01z\xd8=\xde\x00", "ź😀", ""},
 		"utf-16 little":   {"utf-16le", "z\x01=\xd8\x00\xde", "ź😀", ""},
+		"real U+FFFD":     {"gb18030", "\x84\x31\xa4\x37", "\ufffd", ""},
 		"undefined":       {"windows-1252", "a\x81", "", "charset.invalid"},
 		"not ascii":       {"ascii", "\x80", "", "charset.invalid"},
 		"not utf-8":       {"utf-8", "a\xc5", "", "charset.invalid"},
@@ -39,5 +41,19 @@ func TestUTF8(t *testing.T) {
 				t.Errorf("got %q, %v, want %q %s", got, err, tc.want, tc.code)
 			}
 		})
+	}
+}
+
+func TestInvalidBytesNameThePositionAndTheSetting(t *testing.T) {
+	t.Parallel()
+	for _, tc := range []struct{ label, in, want string }{
+		{"", "K\xf6ln", "byte 1 is not valid in utf-8; set the charset, for example to windows-1252"},
+		{"windows-1252", "ab\x81", "byte 2 is not valid in windows-1252; set the charset in which the text was saved"},
+		{"windows-1252", "\ufeffK\xf6ln", "byte 4 is not valid in utf-8; the byte order mark overrides the charset"},
+		{"", "\xff\xfea\x00\x00\xdc", "byte 4 is not valid in utf-16; the byte order mark overrides the charset"},
+	} {
+		if _, err := UTF8(tc.label, []byte(tc.in)); err == nil || !strings.Contains(err.Error(), tc.want) {
+			t.Errorf("UTF8(%q, %q): got %v, want %q", tc.label, tc.in, err, tc.want)
+		}
 	}
 }

@@ -3,6 +3,7 @@ package charset
 import (
 	"bytes"
 	"encoding/binary"
+	"errors"
 	"strconv"
 	"unicode/utf8"
 
@@ -11,6 +12,7 @@ import (
 	"golang.org/x/text/transform"
 
 	"signalbox.internal/node/library/fault"
+	"signalbox.internal/odb/textfile"
 )
 
 // Encode writes UTF-8 text in a character set, the way back of UTF8. An empty label
@@ -19,8 +21,10 @@ import (
 // "charset.invalid", and a letter that the set does not have "charset.letter", with
 // the letter and its place in Details. The result may share memory with text.
 func Encode(label string, text []byte) ([]byte, error) {
-	if _, err := checkUTF8(text); err != nil {
-		return nil, err
+	_, err := textfile.Convert(text, textfile.UTF8)
+	if at, ok := errors.AsType[*textfile.Fault](err); ok {
+		return nil, fault.New("charset.invalid", "byte %d is not valid in utf-8", at.Offset).
+			With(map[string]any{"charset": "utf-8", "offset": at.Offset})
 	}
 	switch name := normal(label); name {
 	case "utf-8":
@@ -33,7 +37,7 @@ func Encode(label string, text []byte) ([]byte, error) {
 		}
 		return text, nil
 	case "utf-16":
-		return toUTF16(bomUTF16BE, text, binary.BigEndian), nil
+		return toUTF16([]byte{0xFE, 0xFF}, text, binary.BigEndian), nil
 	case "utf-16be":
 		return toUTF16(nil, text, binary.BigEndian), nil
 	case "utf-16le":

@@ -14,7 +14,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/transform"
 
-	"signalbox.internal/node/library/fault"
+	"signalbox.internal/odb/textfile"
 )
 
 // Range returns, as UTF-8, the characters of source whose last byte is within length bytes from
@@ -24,50 +24,32 @@ import (
 func Range(label string, source *io.SectionReader, offset, length int64) ([]byte, error) {
 	r := byteRange{source: source, from: min(offset, source.Size())}
 	r.to = r.from + min(length, source.Size()-r.from)
-	head, err := r.read(0, min(source.Size(), int64(len(bomUTF8))))
+	head, err := r.read(0, min(source.Size(), int64(len(textfile.Mark))))
 	if err != nil {
 		return nil, err
 	}
-	name := normal(label)
-	switch {
-	case bytes.HasPrefix(head, bomUTF8):
-		name, r.first = "utf-8", int64(len(bomUTF8))
-	case bytes.HasPrefix(head, bomUTF16BE):
-		name, r.first = "utf-16be", int64(len(bomUTF16BE))
-	case bytes.HasPrefix(head, bomUTF16LE):
-		name, r.first = "utf-16le", int64(len(bomUTF16LE))
+	if r.set, err = choose(label, head); err != nil {
+		return nil, err
 	}
+	r.first = int64(r.set.mark)
 	r.from, r.to = max(r.from, r.first), max(r.to, r.first)
-	switch name {
-	case "utf-8":
-		return r.aligned(r.startUTF8, checkUTF8)
-	case "us-ascii":
-		return r.aligned(nil, fromASCII)
-	case "utf-16", "utf-16be":
+	_, isCodePage := r.set.Encoding.(*charmap.Charmap)
+	switch {
+	case r.set.Encoding == textfile.UTF8:
+		return r.aligned(r.startUTF8)
+	case r.set.Encoding == textfile.UTF16BE:
 		return r.utf16(binary.BigEndian)
-	case "utf-16le":
+	case r.set.Encoding == textfile.UTF16LE:
 		return r.utf16(binary.LittleEndian)
+	case isCodePage, r.set.name == "us-ascii":
+		return r.aligned(nil)
 	}
-	enc, err := find(name, label)
-	if err != nil {
-		return nil, err
-	}
-	if cm, ok := enc.(*charmap.Charmap); ok {
-		return r.aligned(nil, func(data []byte) ([]byte, error) { return fromOneByte(cm, name, data) })
-	}
-	switch euro, _ := enc.NewEncoder().Bytes([]byte("€")); { // Unicode has many other labels
-	case string(euro) == "€":
-		return r.aligned(r.startUTF8, checkUTF8)
-	case bytes.HasSuffix(euro, []byte{0x20, 0xAC}):
-		return r.utf16(binary.BigEndian)
-	case bytes.HasSuffix(euro, []byte{0xAC, 0x20}):
-		return r.utf16(binary.LittleEndian)
-	}
-	return r.multiByte(enc, name)
+	return r.multiByte(r.set.Encoding)
 }
 
 type byteRange struct {
 	source   *io.SectionReader
+	set      characterSet
 	first    int64 // where the text starts, after a byte order mark
 	from, to int64
 }
@@ -80,7 +62,7 @@ func (r byteRange) read(from, to int64) ([]byte, error) {
 
 // aligned decodes the range after moving both ends back to the start of their character.
 // start is nil if every byte is a character.
-func (r byteRange) aligned(start func(int64) (int64, error), decode func([]byte) ([]byte, error)) ([]byte, error) {
+func (r byteRange) aligned(start func(int64) (int64, error)) ([]byte, error) {
 	ends := [2]int64{r.from, r.to}
 	for i, at := range ends {
 		if start != nil && at > r.first && at < r.source.Size() {
@@ -94,14 +76,8 @@ func (r byteRange) aligned(start func(int64) (int64, error), decode func([]byte)
 	if err != nil {
 		return nil, err
 	}
-	text, err := decode(data)
-	if e, ok := errors.AsType[*fault.Error](err); ok {
-		details, _ := e.Details.(map[string]any)
-		name, _ := details["charset"].(string)
-		at, _ := details["offset"].(int)
-		return nil, invalid(name, int(ends[0])+at)
-	}
-	return text, err
+	text, err := textfile.Convert(data, r.set.Encoding)
+	return text, r.set.explain(err, int(ends[0]))
 }
 
 func (r byteRange) startUTF8(at int64) (int64, error) {
@@ -125,18 +101,18 @@ func (r byteRange) utf16(order binary.ByteOrder) ([]byte, error) {
 			at -= 2
 		}
 		return at, err
-	}, func(data []byte) ([]byte, error) { return fromUTF16(data, order) })
+	})
 }
 
 // multiByte decodes an East Asian character set. A byte alone does not show whether it starts a
 // character, so decoding starts at an earlier position where the decoder's state is known.
-func (r byteRange) multiByte(enc encoding.Encoding, name string) ([]byte, error) {
+func (r byteRange) multiByte(enc encoding.Encoding) ([]byte, error) {
 	at, err := r.resync(enc)
 	if err != nil {
 		return nil, err
 	}
 	const chunk = 64 << 10
-	decoder, out := enc.NewDecoder(), make([]byte, 4*(min(chunk, r.to-at)+utf8.UTFMax))
+	decoder, out := textfile.NewDecoder(enc), make([]byte, 4*(min(chunk, r.to-at)+utf8.UTFMax))
 	var text, pending []byte
 	for r.from < r.to && at < r.to {
 		end := min(at+chunk, r.to)
@@ -150,12 +126,12 @@ func (r byteRange) multiByte(enc encoding.Encoding, name string) ([]byte, error)
 		pending = append(pending, data...)
 		written, used, err := decoder.Transform(out, pending, end == r.source.Size())
 		if err != nil && !errors.Is(err, transform.ErrShortSrc) {
-			return nil, invalid(name, int(end)-len(pending)+used)
+			return nil, r.set.invalid(int(end) - len(pending) + used)
 		}
 		if at >= r.from {
-			if bad := bytes.IndexRune(out[:written], utf8.RuneError); bad >= 0 {
-				before, _, _ := transform.Bytes(enc.NewEncoder(), out[:bad])
-				return nil, invalid(name, int(end)-len(pending)+min(len(before), len(pending)-1))
+			if !utf8.Valid(out[:written]) {
+				before, _, _ := transform.Bytes(enc.NewEncoder(), out[:bytes.IndexRune(out[:written], utf8.RuneError)])
+				return nil, r.set.invalid(int(end) - len(pending) + min(len(before), len(pending)-1))
 			}
 			text = append(text, out[:written]...)
 		}

@@ -2,7 +2,6 @@ package charset
 
 import (
 	"bytes"
-	"encoding/binary"
 	"regexp"
 	"strings"
 )
@@ -19,9 +18,9 @@ func XML(doc []byte) ([]byte, error) { return XMLOr("", doc) }
 func XMLOr(fallback string, doc []byte) ([]byte, error) {
 	switch {
 	case bytes.HasPrefix(doc, []byte{0, '<'}):
-		return fromUTF16(doc, binary.BigEndian)
+		return UTF8("utf-16be", doc)
 	case bytes.HasPrefix(doc, []byte{'<', 0}):
-		return fromUTF16(doc, binary.LittleEndian)
+		return UTF8("utf-16le", doc)
 	}
 	if m := declared.FindSubmatch(doc[:min(len(doc), 200)]); m != nil && !strings.HasPrefix(strings.ToLower(string(m[1])), "utf-16") {
 		if text, err := UTF8(string(m[1]), doc); err == nil || fallback == "" {

@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/library/fault"
+	"signalbox.internal/odb/textfile"
 )
 
 const ascii = "us-ascii"
@@ -55,10 +56,13 @@ func receivedLabel(declared, fallback string) string {
 
 // markedEncoding returns the encoding of data that starts with a byte order mark, or "".
 func markedEncoding(data []byte) string {
-	for _, mark := range [][2]string{{byteOrderMark, "utf-8"}, {"\xfe\xff", "utf-16be"}, {"\xff\xfe", "utf-16le"}} {
-		if bytes.HasPrefix(data, []byte(mark[0])) {
-			return mark[1]
-		}
+	switch enc, _ := textfile.Marked(data, nil); enc {
+	case textfile.UTF8:
+		return "utf-8"
+	case textfile.UTF16BE:
+		return "utf-16be"
+	case textfile.UTF16LE:
+		return "utf-16le"
 	}
 	return ""
 }
@@ -104,7 +108,7 @@ func DecodeFrame(data []byte, fallback string) (Message, error) {
 // DecodeLatin1 reads a message as ISO 8859-1, in which every byte is valid, whatever it declares.
 func DecodeLatin1(data []byte) (Message, error) {
 	const latin1 = "iso-8859-1"
-	text, err := charset.UTF8(latin1, bytes.TrimPrefix(data, []byte(byteOrderMark)))
+	text, err := charset.UTF8(latin1, textfile.TrimMark(data))
 	if err != nil {
 		return Message{}, charsetError("decode", "", err)
 	}
@@ -178,6 +182,7 @@ func (m Message) encode(l layout, label string) ([]byte, error) {
 }
 
 func charsetError(verb, declared string, err error) error {
+	err = charset.WithoutRemedy(err)
 	if declared == "" {
 		return fault.New(codeCharset, "cannot %s the message: %v; declare its character set in MSH-18, or set a default charset", verb, err)
 	}

@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/library/fault"
+	"signalbox.internal/odb/textfile"
 )
 
 // blank is what may precede a message.
@@ -25,7 +26,7 @@ func parseText(text string, l *layout) (Message, error) {
 	if !utf8.ValidString(text) {
 		return Message{}, fault.New(codeCharset, "the text is not valid UTF-8; pass it as bytes, so that MSH-18 applies")
 	}
-	text = strings.TrimLeft(strings.TrimPrefix(text, "\ufeff"), blank)
+	text = strings.TrimLeft(textfile.TrimMark(text), blank)
 	header, _, _ := strings.Cut(text, "\r")
 	return parse(text, receivedLabel(declaredCharset([]byte(header)), ""), l)
 }

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/library/fault"
 	"signalbox.internal/node/library/ordered"
+	"signalbox.internal/odb/textfile"
 )
 
 // node is the document (no name, no parent), an element (a name) or a text.
@@ -68,7 +69,7 @@ func readInto(memory *treeMemory, doc []byte, o ParseOptions) (*node, error) {
 	if len(doc) > limit {
 		return nil, tooLarge(limit)
 	}
-	doc = bytes.TrimPrefix(doc, []byte("\uFEFF"))
+	doc = textfile.TrimMark(doc)
 	r := newReader(o)
 	if r.memory = memory; r.scan(doc) == nil {
 		return r.doc, nil

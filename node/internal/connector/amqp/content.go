@@ -11,6 +11,8 @@ import (
 	"unicode/utf8"
 
 	amqp091 "github.com/rabbitmq/amqp091-go"
+
+	"signalbox.internal/odb/textfile"
 )
 
 // decodeBody decompresses a gzip body. A result longer than limit is incomplete.
@@ -49,7 +51,7 @@ func represent(body []byte, contentType string) (asJSON json.RawMessage, text *s
 	if !utf8.Valid(body) {
 		return nil, nil, body
 	}
-	value := bytes.TrimPrefix(body, []byte("\xef\xbb\xbf"))
+	value := textfile.TrimMark(body)
 	if (contentType == "" || strings.Contains(strings.ToLower(contentType), "json")) && json.Valid(value) {
 		return value, nil, nil
 	}

@@ -22,6 +22,7 @@ import (
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb/textfile"
 )
 
 // errTooLarge marks an answer that passes the definition's limit.
@@ -152,7 +153,7 @@ func (r response) appendBody(b []byte, as string) []byte {
 // label, because many servers declare their default character set for every response.
 func jsonText(body []byte, label string) ([]byte, bool) {
 	check := func(text []byte) ([]byte, bool) {
-		text = bytes.TrimPrefix(bytes.TrimSpace(text), []byte("\ufeff"))
+		text = textfile.TrimMark(bytes.TrimSpace(text))
 		return text, utf8.Valid(text) && ordered.CheckDepth(text, ordered.MaxDepth) == nil && json.Valid(text)
 	}
 	if text, ok := check(body); ok {
@@ -176,10 +177,9 @@ func decodeText(body []byte, label string) (string, bool) {
 	if label == "" || strings.EqualFold(label, "utf-8") {
 		return string(body), utf8.Valid(body)
 	}
-	bigEndian := bytes.HasPrefix(body, []byte("\xfe\xff")) // for the web, utf-16 is little-endian
-	if set, err := htmlindex.Get(label); err == nil && !bigEndian {
-		text, err := set.NewDecoder().Bytes(body)
-		return string(text), err == nil && utf8.Valid(text)
+	if set, err := htmlindex.Get(label); err == nil {
+		text, err := textfile.ToUTF8(body, set)
+		return string(text), err == nil
 	}
 	text, err := charset.UTF8(label, body)
 	return string(text), err == nil

@@ -169,6 +169,8 @@ func TestAnswersComeAsTheirType(t *testing.T) {
 		"brackets inside": {"application/json", `"` + deep + `\""`, `"json":"` + deep + `\""`},
 		"text":            {"text/plain", "Grüße", `"text":"Grüße"`},
 		"latin 1":         {"text/plain; charset=ISO-8859-1", "Gr\xfc\xdfe", `"text":"Grüße"`},
+		"undefined byte":  {"text/plain; charset=windows-1252", "Gr\x81", `"base64":"R3KB"`},
+		"UTF-16 text":     {"text/plain; charset=utf-16", "\xff\xfea\x00", `"text":"a"`},
 		"unknown charset": {"text/plain; charset=x-klingon", "a", `"base64":"YQ=="`},
 		"not UTF-8":       {"text/plain", "Gr\xfc", `"base64":"R3L8"`},
 		"xml":             {"application/xml", "<a/>", `"text":"<a/>"`},

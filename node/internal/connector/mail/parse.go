@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb/textfile"
 )
 
 // Limits of one message.
@@ -81,7 +82,7 @@ type parser struct {
 // Flawed parts become defects, unless the message has no other content.
 func Parse(raw []byte, fallback string, maxText int) (*Message, error) {
 	p := &parser{decoder: decoder{fallback}, maxText: maxText, attachments: []Attachment{}}
-	header, err := p.message(trimMbox(bytes.TrimPrefix(raw, []byte("\ufeff"))))
+	header, err := p.message(trimMbox(textfile.TrimMark(raw)))
 	if errors.Is(err, ErrTooLarge) {
 		return nil, err
 	}
@@ -199,7 +200,7 @@ func (p *parser) leaf(e entity, kind string, params map[string]string) error {
 
 // blobType returns the media type of an attachment, with the character set that its text needs.
 func (p *parser) blobType(kind, label string, content []byte) string {
-	declaresOwn := kind == "text/html" || strings.HasSuffix(kind, "xml") || bytes.HasPrefix(content, []byte("\xff\xfe")) || bytes.HasPrefix(content, []byte("\xfe\xff"))
+	declaresOwn := kind == "text/html" || strings.HasSuffix(kind, "xml") || textfile.IsUTF16(content)
 	if label == "" && (!strings.HasPrefix(kind, "text/") || declaresOwn || utf8.Valid(content)) {
 		return kind
 	}

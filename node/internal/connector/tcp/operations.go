@@ -83,7 +83,7 @@ func request(ctx context.Context, l *link, _ *service.Call, a *messageArgs) (out
 		if a.Text == nil {
 			out.Base64 = new(base64.StdEncoding.EncodeToString(data))
 		} else if data, err = charset.UTF8(l.Charset, data); err != nil {
-			return false, &replyError{fmt.Errorf("the reply is not text: %w; check tcp.charset", err)}
+			return false, &replyError{fmt.Errorf("the reply is not text: %w; check tcp.charset", charset.WithoutRemedy(err))}
 		} else {
 			out.Text = new(string(data))
 		}

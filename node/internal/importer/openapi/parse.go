@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v4"
+
+	"signalbox.internal/odb/textfile"
 )
 
 // Limits of a document.
@@ -34,7 +36,7 @@ func parse(document string) (node, error) {
 	if separators > 2*maxValues {
 		return node{}, errTooManyValues
 	}
-	value, err := parseTree(strings.TrimPrefix(document, "\ufeff"))
+	value, err := parseTree(textfile.TrimMark(document))
 	if err != nil {
 		return node{}, err
 	}

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/textfile"
 )
 
 // runtimeFiles are the generated files that a node runs. An edited test does not make a package edited.
@@ -72,8 +73,8 @@ func IsEdited(files map[string][]byte) bool {
 
 // stampOf returns the first line of a generated file, which identifies its content before any edit.
 func stampOf(file []byte) string {
-	line, _, _ := bytes.Cut(file, []byte("\n"))
-	return string(bytes.Trim(line, "\r\ufeff"))
+	line, _, _ := bytes.Cut(textfile.TrimMark(file), []byte("\n"))
+	return string(bytes.Trim(line, "\r"))
 }
 
 // replacements omits a test that was edited or removed.

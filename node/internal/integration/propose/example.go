@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/odb/textfile"
 )
 
 const (
@@ -27,7 +28,7 @@ var (
 
 // Example returns the unmapped fields of a JSON or XML document, or those of a header line with its delimiter.
 func Example(text string) (fields []model.Field, delimiter string, err error) {
-	if text = strings.TrimSpace(strings.TrimPrefix(text, "\ufeff")); text == "" {
+	if text = strings.TrimSpace(textfile.TrimMark(text)); text == "" {
 		return nil, "", nil
 	}
 	var document any

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"unicode/utf8"
+
+	"signalbox.internal/odb/textfile"
 )
 
 var (
@@ -27,8 +29,6 @@ func startsWithAny(data []byte, prefixes ...string) bool {
 	return slices.ContainsFunc(prefixes, func(prefix string) bool { return bytes.HasPrefix(data, []byte(prefix)) })
 }
 
-func isUTF16(data []byte) bool { return startsWithAny(data, "\xff\xfe", "\xfe\xff") }
-
 // Format proposes the source's format from a sample and its file name, which may be empty.
 func Format(name string, data []byte) string {
 	extension := path.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))
@@ -41,11 +41,11 @@ func Format(name string, data []byte) string {
 	if startsWithAny(data, gzipStart) && (extension == ".json" || extension == ".xml") {
 		return extension[1:]
 	}
-	wide := isUTF16(data)
+	wide := textfile.IsUTF16(data)
 	if wide {
 		data = bytes.ReplaceAll(data[2:], []byte{0}, nil)
 	}
-	data = bytes.TrimSpace(bytes.TrimPrefix(data, []byte("\ufeff")))
+	data = bytes.TrimSpace(textfile.TrimMark(data))
 	start := data[:min(len(data), 1000)]
 	switch {
 	case startsWithAny(start, "PK\x03\x04"):
@@ -73,7 +73,7 @@ func Format(name string, data []byte) string {
 
 // Interchange returns EDIFACT or X12 if a sample starts like one, and otherwise "". No format reads their segments.
 func Interchange(data []byte) string {
-	parts := ediStart.FindSubmatch(bytes.TrimSpace(bytes.TrimPrefix(data, []byte("\ufeff"))))
+	parts := ediStart.FindSubmatch(bytes.TrimSpace(textfile.TrimMark(data)))
 	switch {
 	case parts == nil:
 		return ""
@@ -85,7 +85,7 @@ func Interchange(data []byte) string {
 
 // Charset proposes windows-1252 for text that is neither UTF-8 nor marked as UTF-16. The sample may be truncated.
 func Charset(data []byte) string {
-	if isUTF16(data) || startsWithAny(data, "PK\x03\x04", gzipStart) {
+	if textfile.IsUTF16(data) || startsWithAny(data, "PK\x03\x04", gzipStart) {
 		return ""
 	}
 	for utf8.FullRune(data) {

@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/node/internal/payload/xlsx"
 	"signalbox.internal/node/library/charset"
+	"signalbox.internal/odb/textfile"
 )
 
 // surveyedRows is the number of a sample's rows that are examined for its layout.
@@ -45,7 +46,7 @@ func Skip(format, label, sheet string, data []byte) int {
 		return linesAboveHeader(sheetShapes(data, sheet))
 	case "csv":
 		text, _ := charset.UTF8(label, data[:bytes.LastIndexAny(data, "\r\n")+1]) // reading the sample reports an error
-		if isUTF16(data) {
+		if textfile.IsUTF16(data) {
 			text, _ = charset.UTF8(label, data) // as above
 		}
 		return linesAboveHeader(delimitedShapes(text))

@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/library/fault"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb/textfile"
 )
 
 type formatArgs struct {
@@ -112,7 +113,7 @@ func eachLine(source *io.SectionReader, visit func(row int, line []byte) bool) e
 	scanner.Buffer(make([]byte, 64<<10), xlsx.DefaultMaxRowBytes)
 	row := 1
 	for ; scanner.Scan() && scanner.Err() == nil; row++ {
-		line := bytes.TrimSpace(bytes.TrimPrefix(scanner.Bytes(), []byte("\ufeff")))
+		line := bytes.TrimSpace(textfile.TrimMark(scanner.Bytes()))
 		if len(line) > 0 && !visit(row, line) {
 			return nil
 		}

@@ -3,11 +3,11 @@ package recordops
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/payload/footer"
 	"signalbox.internal/node/internal/payload/records"
+	"signalbox.internal/odb/textfile"
 )
 
 // rowKind is what a row of a table is.
@@ -79,6 +79,6 @@ func (s *rowSorter) repeatsHeader(row footer.Row) bool {
 	if s.header == nil { // a sheet has read it with its first row
 		s.header = columnsOf(s.rows.Document)
 	}
-	same := func(cell, name string) bool { return strings.TrimPrefix(cell, "\ufeff") == name }
+	same := func(cell, name string) bool { return textfile.TrimMark(cell) == name }
 	return len(s.header) > 1 && slices.EqualFunc(row.Cells, s.header, same)
 }

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/library/fault"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/textfile"
 )
 
 // fixed cuts fixed-width text into records and fields.
@@ -70,9 +71,9 @@ func ReadFixed(r io.Reader, o Options) (Reader, error) {
 // encodedWidth returns a function that gives the bytes of a character in a file with this start.
 func encodedWidth(label string, head []byte) func(rune) int {
 	switch {
-	case bytes.HasPrefix(head, []byte("\xff\xfe")), bytes.HasPrefix(head, []byte("\xfe\xff")), label == "" && bytes.Count(head, []byte{0}) == 2:
+	case textfile.IsUTF16(head), label == "" && bytes.Count(head, []byte{0}) == 2:
 		label = "utf-16le"
-	case label == "", bytes.HasPrefix(head, []byte("\ufeff")):
+	case label == "", bytes.HasPrefix(head, []byte(textfile.Mark)):
 		return utf8.RuneLen
 	}
 	mark, _ := charset.Encode(label, nil) // reading reports an unknown character set

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/library/fault"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/library/xmlmap"
+	"signalbox.internal/odb/textfile"
 )
 
 const maxQuote = 300
@@ -26,7 +27,7 @@ type document struct {
 	isMalformedXML bool
 }
 
-func trimmed(body []byte) []byte { return bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff"))) }
+func trimmed(body []byte) []byte { return bytes.TrimSpace(textfile.TrimMark(body)) }
 
 func isWebPage(text []byte) bool { return htmlStart.Match(text[:min(len(text), 4096)]) }
 

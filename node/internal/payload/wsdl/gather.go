@@ -27,7 +27,7 @@ type Folder interface {
 // Text returns an XML file in UTF-8 with LF line endings, which XML treats as equivalent.
 func Text(raw []byte) (string, error) {
 	raw, err := charset.XML(raw)
-	return strings.ReplaceAll(strings.TrimSpace(strings.TrimPrefix(string(raw), "\ufeff")), "\r\n", "\n"), err
+	return strings.ReplaceAll(strings.TrimSpace(string(raw)), "\r\n", "\n"), err
 }
 
 // Gather returns a WSDL with the files of a folder that it imports. Documents that exceed 2 MiB

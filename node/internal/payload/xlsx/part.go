@@ -9,11 +9,9 @@ import (
 	"strings"
 	"unicode/utf16"
 
-	"golang.org/x/text/encoding/unicode"
-	"golang.org/x/text/transform"
-
 	"signalbox.internal/node/internal/payload/archive"
 	"signalbox.internal/node/library/fault"
+	"signalbox.internal/odb/textfile"
 )
 
 const (
@@ -38,8 +36,13 @@ func openPart(entry archive.Entry) (*part, error) {
 	if err != nil {
 		return nil, entryError(err)
 	}
+	text, err := textfile.NewReader(content, textfile.UTF8)
+	if err != nil {
+		_ = content.Close() // reading has already failed
+		return nil, entryError(err)
+	}
 	p := &part{name: entry.Name, content: content, itemEnd: maxItemBytes}
-	p.in = bufio.NewReaderSize(transform.NewReader(content, unicode.BOMOverride(transform.Nop)), 32<<10)
+	p.in = bufio.NewReaderSize(text, 32<<10)
 	p.decoder = xml.NewDecoder(p)
 	// The format allows UTF-8 and UTF-16, and the latter is already decoded.
 	p.decoder.CharsetReader = func(_ string, r io.Reader) (io.Reader, error) { return r, nil }

@@ -15,6 +15,7 @@ import (
 
 	"signalbox.internal/node/internal/payload/archive"
 	"signalbox.internal/node/library/fault"
+	"signalbox.internal/odb/textfile"
 )
 
 // Sheet describes a worksheet.
@@ -88,7 +89,7 @@ func checkSignature(r io.ReaderAt, size int64) error {
 	if _, err := r.ReadAt(head, 0); err != nil && !errors.Is(err, io.EOF) {
 		return err
 	}
-	text := bytes.ToLower(bytes.TrimLeft(head, "\ufeff \t\r\n"))
+	text := bytes.ToLower(bytes.TrimLeft(textfile.TrimMark(head), " \t\r\n"))
 	switch {
 	case size == 0:
 		return fault.New(CodeInvalid, "the file is empty")
@@ -102,7 +103,7 @@ func checkSignature(r io.ReaderAt, size int64) error {
 		return otherFormat("HTML")
 	case bytes.HasPrefix(text, []byte("<")):
 		return otherFormat("XML")
-	case bytes.HasPrefix(head, []byte("\xff\xfe")) || !slices.ContainsFunc(head, func(b byte) bool { return b < '\t' }):
+	case textfile.IsUTF16(head) || !slices.ContainsFunc(head, func(b byte) bool { return b < '\t' }):
 		if bytes.ContainsRune(head, '\t') {
 			return otherFormat("tab-separated text")
 		}

@@ -11,6 +11,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"signalbox.internal/odb/textfile"
 )
 
 const (
@@ -41,7 +43,7 @@ func (e *rejectedError) Error() string {
 // parseResponse reads a token response as JSON or as a form. It ignores the Content-Type, which
 // providers often get wrong.
 func parseResponse(status int, body []byte) (issued, error) {
-	fields, readable := fieldsOf(bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff"))))
+	fields, readable := fieldsOf(bytes.TrimSpace(textfile.TrimMark(body)))
 	token := issued{access: fields["access_token"], refresh: fields["refresh_token"], scope: fields["scope"], lifetime: defaultLifetime}
 	switch {
 	case status/100 != 2 || token.access == "" && fields["error"] != "":

@@ -7,6 +7,8 @@ import (
 	"io"
 
 	"github.com/ProtonMail/go-crypto/openpgp/armor"
+
+	"signalbox.internal/odb/textfile"
 )
 
 const armorStart = "-----BEGIN PGP "
@@ -34,7 +36,7 @@ func (r *reader) open(ctx context.Context, from *io.SectionReader) input {
 	raw := &layer{ctx: ctx, from: watched{io.NewSectionReader(from, 0, from.Size()), &r.failure}, failure: &r.failure, left: from.Size(), inData: true}
 	in := input{raw: raw, text: bufio.NewReaderSize(raw, chunkSize)}
 	head, _ := in.text.Peek(1024) // raw records a failure
-	text := bytes.TrimLeft(bytes.TrimPrefix(head, []byte("\ufeff")), blank)
+	text := bytes.TrimLeft(textfile.TrimMark(head), blank)
 	for _, kind := range []string{messageKind, signatureKind, clearKind} {
 		if bytes.HasPrefix(text, []byte(armorStart+kind+"-----")) {
 			_, _ = in.text.Discard(len(head) - len(text)) // they are buffered

@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/rehearsalapi"
+	"signalbox.internal/odb/textfile"
 )
 
 // Sample is a successful input of a channel before it was decoded. Unlike a record, it is not a message of
@@ -169,7 +170,7 @@ func (l *Log) screen(s *Sample, r sampleRule) *Sample {
 // hidesBody reports whether an undecoded body contains a secret, or may contain a redacted field. Only JSON
 // and XML can be searched for fields.
 func (l *Log) hidesBody(body []byte, redact []string) bool {
-	switch text := bytes.TrimSpace(bytes.TrimPrefix(body, []byte("\ufeff"))); {
+	switch text := bytes.TrimSpace(textfile.TrimMark(body)); {
 	case l.cfg.Secrets.In(body):
 		return true
 	case len(redact) == 0 || len(text) == 0:

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
+	"signalbox.internal/odb/textfile"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -171,7 +172,7 @@ func rejectedPart(r *payload.Reject, stored bool) connector.Part {
 // rejectionError returns the error of a rejected message that has a file of its own.
 func rejectionError(r *payload.Reject) *service.Error {
 	advice := ""
-	if r.Message != nil && bytes.HasPrefix(bytes.TrimPrefix(r.Message.File, []byte("\uFEFF")), []byte{0x0b}) {
+	if r.Message != nil && bytes.HasPrefix(textfile.TrimMark(r.Message.File), []byte{0x0b}) {
 		advice = "; complete the message in the failed folder, and remove the leading byte 0B with which Signalbox has marked it"
 	}
 	return service.Errorf(http.StatusUnprocessableEntity, service.CodeInvalid, "%s%s", r, advice)

@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/textfile"
 )
 
 // textCharset is [payload.Rules.TextCharset] for a body of a channel.
@@ -88,7 +89,7 @@ func encodeEditedBody(c *trace.Correction, spec *odb.ChannelSpec) (err error) {
 		return fmt.Errorf("the message is read as %.40s, so the corrected input must contain only ASCII characters", charsets[other])
 	}
 	if len(c.Edited) > 0 && payload.MediaOf(c.Type, spec.Body).Kind == payload.JSON {
-		return checkEditedJSON(bytes.TrimPrefix(c.Edited, []byte("\ufeff")))
+		return checkEditedJSON(textfile.TrimMark(c.Edited))
 	}
 	return nil
 }

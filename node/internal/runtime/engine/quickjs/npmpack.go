@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/textfile"
 )
 
 // maxMetadata limits how much of a package.json or license file is read.
@@ -30,7 +32,7 @@ func (s *scan) manifestIn(dir string) *manifest {
 	if !known {
 		if text, err := readRegular(filepath.Join(dir, "package.json"), maxMetadata); err == nil {
 			m = &manifest{dir: dir}
-			_ = json.Unmarshal([]byte(strings.TrimPrefix(text, "\ufeff")), m) // esbuild reports syntax errors
+			_ = json.Unmarshal([]byte(textfile.TrimMark(text)), m) // esbuild reports syntax errors
 		}
 		s.manifests[dir] = m
 	}
