@@ -138,7 +138,7 @@ func TestParseDocumentsFaults(t *testing.T) {
 		"duplicate in flow":  {"kind: a\nname: b\nspec: {x: 1, x: 2}\n", `line 3`},
 		"duplicate document": {"kind: a\nkind: c\nname: b\n", `line 2, column 1: mapping key "kind" already defined`},
 		"same key, quoted":   {"kind: a\nname: b\nspec:\n  1: a\n  \"1\": b\n", `line 5, column 3: `},
-		"bad syntax":         {good + "kind: a\nname: b: hunter2\n", "line 5, column 7: "},
+		"bad syntax":         {good + "kind: a\nname: b: hunter2\n", "line 5, column 8: "},
 		"bad indent":         {good + good + "kind: a\nname: b\nspec:\n  x: 1\n bad: 2\n", "line 11, column 2: "},
 		"tab":                {"kind: a\nname: b\nspec:\n\tx: hunter2\n", "line 4"},
 		"tab, named":         {"kind: a\nname: b\nspec:\n\tx: hunter2\n", "starts with a tab"},
