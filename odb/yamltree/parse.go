@@ -119,19 +119,22 @@ func (d *Document) syntaxError(err error) error {
 	if !ok {
 		return fmt.Errorf("the document at line %d is not valid YAML", d.options.Line+1)
 	}
-	reason := e.Message
-	switch advice := quoteAdvice(d.text, e.Mark.Line); {
+	at, reason := e.Mark, e.Message
+	if e.Stage == yaml.ScannerStage && (strings.Contains(reason, "end of stream") || strings.Contains(reason, "expected ':'")) {
+		at, reason = e.ContextMark, reason+" "+e.ContextMsg // the quote or key that is incomplete
+	}
+	switch advice := quoteAdvice(d.text, at.Line); {
 	case advice != "":
 		reason = "invalid YAML" + advice
 	case e.Stage == yaml.ComposerStage:
 		reason = "no anchor is defined before this alias; put quotes around a value that starts with *"
 	case strings.HasSuffix(reason, "YAML tag"):
 		reason = unsupportedTag
-	case e.ContextMark.Line > 0 && e.ContextMark.Line < e.Mark.Line:
+	case e.ContextMark.Line > 0 && e.ContextMark.Line < at.Line:
 		reason += fmt.Sprintf(" %s that starts at line %d", e.ContextMsg, d.options.Line+e.ContextMark.Line)
 	}
-	reason += textfile.YAMLSpaceHint(d.text, e.Mark.Line)
-	return &Error{Line: d.options.Line + e.Mark.Line, Column: e.Mark.Column, Reason: reason}
+	reason += textfile.YAMLSpaceHint(d.text, at.Line)
+	return &Error{Line: d.options.Line + at.Line, Column: at.Column, Reason: reason}
 }
 
 // unquoted matches values such as */5, *.csv and @daily, but not an alias such as *name.
