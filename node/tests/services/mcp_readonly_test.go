@@ -128,6 +128,18 @@ func TestMCPReadOnlyRejectsMethodOverrides(t *testing.T) {
 			t.Errorf("%s: the partner received %d requests from an ordinary call, want 1", work, n)
 		}
 	}
+
+	// ctx.once counts such a request as a write too.
+	a.Deploy("once", `import { service } from "@signalbox/sdk";
+export const once = service({ name: "once", handle(ctx) {
+  const work = () => { ctx.conn.http("header").get("/o"); throw new Error("after the request"); };
+  try { ctx.once("a", work); } catch {}
+  try { ctx.once("a", work); } catch (e: any) { return e.code; }
+} });`)
+	kittest.WantInvoke(t, a.API, "once", "{}", "once.lost")
+	if n := received.Load(); n != 1 {
+		t.Errorf("the partner received %d requests from ctx.once, want 1", n)
+	}
 }
 
 // A query can write through a function, which only the database can see.

@@ -67,6 +67,7 @@ func TestRetriesOnlyWhereSafe(t *testing.T) {
 		"404 is an answer":   {``, []int{404, 200}, 404, 1},
 		"unknown method":     {`,"method":"LOCK"`, []int{503, 200}, 503, 1},
 		"GET with a body":    {`,"method":"GET","text":"b"`, []int{503, 200}, 200, 2},
+		"overridden GET":     {`,"query":{"_method":"POST"}`, []int{503, 200}, 503, 1},
 		"retry true for GET": {`,"retry":true`, []int{503, 200}, 200, 2},
 	}
 	for name, tc := range tests {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"testing"
 
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 )
 
@@ -30,5 +31,21 @@ func TestPreviewPermitsOnlyReading(t *testing.T) {
 		if got != c.want || (err == nil) != (c.want != "") {
 			t.Errorf("%s %s: the connection got %q, and the caller %v; want %q", c.operation, c.args, got, err, c.want)
 		}
+	}
+}
+
+// Only the connector can see a method override in the settings of a connection.
+func TestPreviewMarksItsRequestsAsReadOnly(t *testing.T) {
+	t.Parallel()
+	overridden := func(ctx context.Context, _ *service.Call, _ json.RawMessage) (any, error) {
+		if effect.IsReadOnly(ctx) {
+			return nil, service.ReadOnlyError("the request")
+		}
+		return "sent", nil
+	}
+	r := Runner{Config{External: []map[string]service.Operation{{"http.request": overridden}}}}
+	got, err := r.readingOperations(func(string) {}, false)["http.request"](t.Context(), &service.Call{}, []byte("{}"))
+	if err == nil || service.AsError(err).Code != service.CodeOperation {
+		t.Errorf("got %s, %v, want the error of a preview", got, err)
 	}
 }
