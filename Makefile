@@ -184,7 +184,9 @@ fmt: go $(GOLANGCI) ## Format all Go code (gofumpt, grouped imports) and the Pyt
 	@$(GOLANGCI) fmt
 	@build/pycheck.sh --fix
 
-docs: go ## Regenerate the reference pages in docs/reference, the UI's API types and app/rules.go from the code
+docs: go ## Regenerate the reference pages in docs/reference, the UI's API types, app/rules.go and the tables of declarations from the code
+	@echo "==> go run ./node/cmd/declgen"
+	@go run ./node/cmd/declgen
 	@echo "==> go run ./app/typegen"
 	@go run ./app/typegen
 	@echo "==> SIGNALBOX_UPDATE=1 go test ./node/tests/reference"

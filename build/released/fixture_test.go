@@ -35,7 +35,7 @@ import (
 const firstRelease = "ecc4c95"
 
 // lastRelease is the only one whose interfaces are recorded.
-const lastRelease = "8f45da4"
+const lastRelease = testkit.PreviousRelease
 
 // passphrase protects the released backups and the credentials of the desktop app.
 const passphrase = "correct horse battery staple"
