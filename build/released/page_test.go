@@ -23,7 +23,7 @@ func TestPage(t *testing.T) {
 		}
 	}
 	for _, pattern := range publicPackages {
-		if !strings.Contains(string(page), "`"+pattern+"`") {
+		if !strings.Contains(string(page), "`"+strings.TrimPrefix(pattern, module)+"`") {
 			t.Errorf("docs/reference/compatibility.md does not list the public package %s", pattern)
 		}
 	}

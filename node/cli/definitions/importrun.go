@@ -30,7 +30,6 @@ type importRun struct {
 	reason string
 	dryRun bool
 	code   *project // deployed in the same revision; nil if there is none
-
 }
 
 func (im *importRun) flags(cmd *cobra.Command) {

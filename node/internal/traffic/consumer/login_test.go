@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/odb"
@@ -41,7 +42,7 @@ func (g *guarded) Open(spec *odb.OutgoingSpec, h connector.Host) (connector.Link
 }
 
 func (*guarded) Operations() map[string]connector.Operation {
-	return map[string]connector.Operation{"guarded.send": connector.Do("guarded.send", "Sends.",
+	return map[string]connector.Operation{"guarded.send": connector.Do("guarded.send", effect.Writes, "Sends.",
 		func(ctx context.Context, l guardedLink, _ *service.Call, _ *connector.On) (bool, error) {
 			if err := l.Ping(ctx); err != nil {
 				return false, connector.Unavailable(l.host.Name(), false, err)

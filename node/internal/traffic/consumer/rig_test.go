@@ -21,6 +21,7 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/traffic/consumer"
+	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/node/wire/channelapi"
@@ -80,7 +81,7 @@ func (p *partner) Ping(context.Context) error {
 }
 
 func (*partner) Operations() map[string]connector.Operation {
-	return map[string]connector.Operation{"partner.send": connector.Do("partner.send", "Sends.",
+	return map[string]connector.Operation{"partner.send": connector.Do("partner.send", effect.Writes, "Sends.",
 		func(_ context.Context, p *partner, _ *service.Call, args *send) (bool, error) {
 			switch {
 			case p.breaker.Load():
