@@ -3,13 +3,13 @@ package node
 import (
 	"path/filepath"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/runtime/mails"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/workflow/unknownstep"
 	"signalbox.internal/node/internal/traffic/mcp"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/workflowapi"
 )
 
 func (n *Node) newOutcomes() *outcomes.Store {
@@ -23,7 +23,7 @@ func (n *Node) newOutcomes() *outcomes.Store {
 		Cipher:  n.durable,
 
 		RequireUpgraded: n.requireUpgraded,
-		ContentRule:     func(channel string) workflowapi.ContentRule { return n.messages.ContentRule(channel) },
+		ContentRule:     func(channel string) api.ContentRule { return n.messages.ContentRule(channel) },
 		Question:        mails.Question,
 		Claims:          mcp.ClaimRules(n.checkToolResult),
 		Steps:           unknownstep.Steps{},

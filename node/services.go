@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/ops/flowmap"
@@ -32,7 +33,6 @@ import (
 	"signalbox.internal/node/internal/traffic/zatoapi"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
-	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -216,7 +216,7 @@ func (n *Node) newWorkflows() *workflow.Runner {
 		Uses:        n.edges,
 		Now:         n.clock.Now,
 		Log:         n.log,
-		ContentRule: func(startedBy string) workflowapi.ContentRule { return n.messages.ContentRule(startedBy) },
+		ContentRule: func(startedBy string) api.ContentRule { return n.messages.ContentRule(startedBy) },
 		Invoke:      func(ctx context.Context, c *service.Call) ([]byte, error) { return n.invoker.Invoke(ctx, c) },
 		Code:        func(ctx context.Context, hash string) (*service.Registry, error) { return n.services.Pinned(ctx, hash) },
 	})

@@ -60,7 +60,7 @@ func clusterRoutes(cfg parts) []endpoint.Route {
 			Keys:   cfg.box.GossipKeys,
 			Rotate: cfg.box.rotateGossipKeys,
 		}.Routes(),
-		alertHandlers(cfg).Routes(),
+		alertadmin.Handlers{Alerts: echoAlerts{}, Rules: goodHealth{}.Rules}.Routes(),
 		pauseadmin.Handlers{Pause: notPaused{}}.Routes(),
 		backupadmin.Handlers{
 			Backups:   cfg.Backups,
@@ -100,14 +100,6 @@ func (goodHealth) Rules() []alertapi.AlertRule { return []alertapi.AlertRule{} }
 
 func (goodHealth) RecordBuffers(context.Context, odb.Leases, string) ([]string, error) {
 	return nil, nil
-}
-
-func alertHandlers(cfg parts) alertadmin.Handlers {
-	h := alertadmin.Handlers{
-		Alerts: echoAlerts{},
-		Rules:  goodHealth{}.Rules,
-	}
-	return h
 }
 
 // notPaused is a cluster that is running.

@@ -83,7 +83,7 @@ func (b *box) Lines(context.Context, logapi.LogQuery) (logapi.LogLines, error) {
 }
 
 func (b *box) Failed(context.Context, string) nodeapi.RequestRecords {
-	return nodeapi.RequestRecords{Items: []nodeapi.RequestRecord{}, Coverage: api.Coverage{Missing: []string{}}}
+	return nodeapi.RequestRecords{Items: []api.RequestRecord{}, Coverage: api.Coverage{Missing: []string{}}}
 }
 
 func (b *box) Node(ctx context.Context, name string) (nodeapi.NodeDetail, error) {

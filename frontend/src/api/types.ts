@@ -273,6 +273,12 @@ export interface BusinessKey {
   value: string;
 }
 
+/** ContentRule says which content of a run must not be shown. */
+export interface ContentRule {
+  redact?: string[];
+  hidden?: boolean;
+}
+
 /** GoneLog is all or part of a node's message log that was lost before it expired. */
 export interface GoneLog {
   node: string;
@@ -372,6 +378,41 @@ export interface Reference {
   pointer: string;
   /** file:line of the reference in the service's code */
   code?: string;
+}
+
+/** RequestRecord is what is known of a request that runs, or what became of it. */
+export interface RequestRecord {
+  /** name of the node that received the request from the client */
+  node: string;
+  /** name of the node that is handling or last handled the request; empty if none */
+  backend?: string;
+  began: string;
+  /** address and port */
+  client: string;
+  method: string;
+  host: string;
+  path: string;
+  proto: string;
+  /** correlation ID */
+  cid: string;
+  /** response status; 0 if there was no response */
+  status?: number;
+  /** done, cut (the response was interrupted), canceled (the client disconnected) or a rejection code; empty while in flight */
+  end?: string;
+  /** cause of the failure */
+  why?: string;
+  bytes_in?: number;
+  bytes_out?: number;
+  /** number of nodes tried earlier */
+  retries?: number;
+  /** time until the request was dispatched to the backend */
+  queue_ms?: number;
+  /** time to connect to another node; absent if a connection was reused */
+  connect_ms?: number;
+  /** time to the first byte of the response */
+  first_byte_ms?: number;
+  /** total duration, or elapsed time while in flight */
+  total_ms: number;
 }
 
 /** AccountAccess lists the unexpired credentials that an account holds or has created. */
@@ -2665,41 +2706,6 @@ export interface Backend {
   checked_at?: string;
   check_ms?: number;
   check_error?: string;
-}
-
-/** RequestRecord is what is known of a request that runs, or what became of it. */
-export interface RequestRecord {
-  /** name of the node that received the request from the client */
-  node: string;
-  /** name of the node that is handling or last handled the request; empty if none */
-  backend?: string;
-  began: string;
-  /** address and port */
-  client: string;
-  method: string;
-  host: string;
-  path: string;
-  proto: string;
-  /** correlation ID */
-  cid: string;
-  /** response status; 0 if there was no response */
-  status?: number;
-  /** done, cut (the response was interrupted), canceled (the client disconnected) or a rejection code; empty while in flight */
-  end?: string;
-  /** cause of the failure */
-  why?: string;
-  bytes_in?: number;
-  bytes_out?: number;
-  /** number of nodes tried earlier */
-  retries?: number;
-  /** time until the request was dispatched to the backend */
-  queue_ms?: number;
-  /** time to connect to another node; absent if a connection was reused */
-  connect_ms?: number;
-  /** time to the first byte of the response */
-  first_byte_ms?: number;
-  /** total duration, or elapsed time while in flight */
-  total_ms: number;
 }
 
 /** RequestRecords are requests of all nodes. */
@@ -5063,12 +5069,6 @@ export interface WorkflowRun {
   open_children?: number;
   /** why it is paused: restored_run */
   cause?: Cause;
-}
-
-/** ContentRule says which content of a run must not be shown. */
-export interface ContentRule {
-  redact?: string[];
-  hidden?: boolean;
 }
 
 /** WorkflowRunDetail is a run with its content and history. */

@@ -144,7 +144,7 @@ memory until it restarts.`,
 }
 
 // statusOf returns the status of the answer; empty: there was none.
-func statusOf(r nodeapi.RequestRecord) string {
+func statusOf(r api.RequestRecord) string {
 	if r.Status == 0 {
 		return ""
 	}

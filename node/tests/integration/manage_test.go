@@ -200,7 +200,6 @@ func deleteWhole(s *site) {
 	s.must(err)
 	s.equal("deleted, spared, revisions", []any{out.Deleted, out.Spared, out.Revision - before.Revision}, "[[channel/old service/old.run outgoing/old.inbox] [outgoing/old.outbox] 1]")
 	s.equal("the neighbor", s.Do(http.MethodPost, "/neighbor", `{"n":1}`, "Content-Type", "application/json").Status, http.StatusOK)
-	out = integrationapi.Deletion{}
 	out, err = s.API.Call(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody("neighbor", integrationapi.DeleteRequest{}))
 	s.must(err)
 	s.equal("a connection with another name", out.Spared, "[outgoing/old.outbox]")

@@ -7,7 +7,6 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/jobapi"
-	"signalbox.internal/node/wire/nodeapi"
 )
 
 // Message is one that came through the cluster, and what became of it.
@@ -150,13 +149,13 @@ type MessageContent struct {
 
 // Trace is all that is known of one correlation id, on all nodes that answered.
 type Trace struct {
-	CID      string                  `json:"cid"`
-	Messages []Message               `json:"messages" jsonschema:"in order of arrival"`
-	Spans    []Span                  `json:"spans" jsonschema:"in order of start time"`
-	Missing  int                     `json:"missing,omitempty" jsonschema:"number of spans dropped because of the storage limit"`
-	Requests []nodeapi.RequestRecord `json:"requests,omitempty" jsonschema:"load balancer records of requests that were rejected, failed, aborted or slow"`
-	Runs     []jobapi.Run            `json:"runs,omitempty" jsonschema:"job runs"`
-	Coverage api.Coverage            `json:"coverage"`
+	CID      string              `json:"cid"`
+	Messages []Message           `json:"messages" jsonschema:"in order of arrival"`
+	Spans    []Span              `json:"spans" jsonschema:"in order of start time"`
+	Missing  int                 `json:"missing,omitempty" jsonschema:"number of spans dropped because of the storage limit"`
+	Requests []api.RequestRecord `json:"requests,omitempty" jsonschema:"load balancer records of requests that were rejected, failed, aborted or slow"`
+	Runs     []jobapi.Run        `json:"runs,omitempty" jsonschema:"job runs"`
+	Coverage api.Coverage        `json:"coverage"`
 }
 
 // Span is one thing that was done.

@@ -72,15 +72,9 @@ type WorkflowRun struct {
 	Parent       *WorkflowRunRef `json:"parent,omitempty" jsonschema:"the run that started this one with w.child"`
 	OpenChildren int             `json:"open_children,omitempty" jsonschema:"the number of child runs that it waits for"`
 
-	Rule ContentRule `json:"-"` // at its start; only within a node
+	Rule api.ContentRule `json:"-"` // at its start; only within a node
 
 	Cause *base.Cause `json:"cause,omitempty" jsonschema:"why it is paused: restored_run"`
-}
-
-// ContentRule says which content of a run must not be shown.
-type ContentRule struct {
-	Redact []string `json:"redact,omitempty"`
-	Hidden bool     `json:"hidden,omitempty"`
 }
 
 // WorkflowRunDetail is a run with its content and history.

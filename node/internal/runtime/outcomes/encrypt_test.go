@@ -18,7 +18,6 @@ import (
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/outcomeapi"
-	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -168,9 +167,9 @@ func TestEveryWarningHidesItsWrites(t *testing.T) {
 
 func TestMessageSettingsHideWrittenValues(t *testing.T) {
 	admin := content.For(odb.Admin, odb.Admin)
-	for name, rule := range map[string]workflowapi.ContentRule{"content=none": {Hidden: true}, "redact": {Redact: []string{"pin"}}} {
+	for name, rule := range map[string]api.ContentRule{"content=none": {Hidden: true}, "redact": {Redact: []string{"pin"}}} {
 		t.Run(name, func(t *testing.T) {
-			hide := func(string) workflowapi.ContentRule { return rule }
+			hide := func(string) api.ContentRule { return rule }
 			later := newStore(openODB(t), t.TempDir())
 			writePins(t.Context(), later, service.WriteUnknown)
 			show := later.cfg.ContentRule

@@ -11,9 +11,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -43,7 +43,7 @@ type Config struct {
 	Log  *slog.Logger
 
 	Cipher      Cipher
-	ContentRule func(channel string) workflowapi.ContentRule // also for a job, or for "" if there is neither
+	ContentRule func(channel string) api.ContentRule // also for a job, or for "" if there is neither
 
 	// RequireUpgraded returns an Invalid error until every member runs this release. Results of ctx.once are then
 	// encrypted, and [Tracker.ReadGroup] finds all effects.

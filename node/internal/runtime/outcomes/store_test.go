@@ -16,7 +16,6 @@ import (
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/outcomeapi"
-	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/sqldb"
 )
@@ -35,7 +34,7 @@ func newStore(db Database, dir string) *Store {
 	return New(Config{
 		Node: "n", Dir: dir, ODB: db, Now: time.Now, Log: slog.New(slog.DiscardHandler),
 		Cipher: durable.New(durable.Config{Ring: sharedRing()}), RequireUpgraded: func(context.Context, string) error { return nil },
-		ContentRule: func(string) workflowapi.ContentRule { return workflowapi.ContentRule{} },
+		ContentRule: func(string) api.ContentRule { return api.ContentRule{} },
 	})
 }
 

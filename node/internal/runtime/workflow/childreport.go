@@ -4,14 +4,14 @@ import (
 	"context"
 	"sync"
 
-	"signalbox.internal/node/wire/workflowapi"
+	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
 )
 
 // childReport is an outcome on its way to the parent.
 type childReport struct {
 	outcome childOutcome
-	rule    workflowapi.ContentRule
+	rule    api.ContentRule
 
 	done     bool
 	received bool

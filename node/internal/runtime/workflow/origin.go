@@ -5,8 +5,8 @@ import (
 	"context"
 	"slices"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -65,7 +65,7 @@ func (m *Runner) addRule(r *run, o origin) {
 	}
 }
 
-func (r *run) mergeRule(rule workflowapi.ContentRule) {
+func (r *run) mergeRule(rule api.ContentRule) {
 	r.Rule.Redact = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.Rule.Redact, rule.Redact))))
 	r.Rule.Hidden = r.Rule.Hidden || rule.Hidden
 }

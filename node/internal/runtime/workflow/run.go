@@ -84,17 +84,17 @@ type parking struct {
 
 // head is the part of a run that changes. Its JSON is the stored body.
 type head struct {
-	Format       int                     `json:"format"`
-	CID          string                  `json:"cid,omitempty"`
-	Origin       origin                  `json:"origin,omitzero"`
-	Agent        string                  `json:"agent,omitempty"` // see [service.Agent.Caller]
-	Rule         workflowapi.ContentRule `json:"rule,omitzero"`
-	Keys         []api.BusinessKey       `json:"keys,omitempty"`
-	InputDigest  string                  `json:"input_digest,omitempty"`
-	Restarts     int                     `json:"restarts,omitempty"`      // including reruns
-	OldDecisions bool                    `json:"old_decisions,omitempty"` // a restart removed an operator's decision
-	OldSignals   []string                `json:"old_signals,omitempty"`   // digests of the IDs that a restart removed
-	Adopted      map[string]string       `json:"adopted,omitempty"`       // default IDs by their former IDs; see [run.adopt]
+	Format       int               `json:"format"`
+	CID          string            `json:"cid,omitempty"`
+	Origin       origin            `json:"origin,omitzero"`
+	Agent        string            `json:"agent,omitempty"` // see [service.Agent.Caller]
+	Rule         api.ContentRule   `json:"rule,omitzero"`
+	Keys         []api.BusinessKey `json:"keys,omitempty"`
+	InputDigest  string            `json:"input_digest,omitempty"`
+	Restarts     int               `json:"restarts,omitempty"`      // including reruns
+	OldDecisions bool              `json:"old_decisions,omitempty"` // a restart removed an operator's decision
+	OldSignals   []string          `json:"old_signals,omitempty"`   // digests of the IDs that a restart removed
+	Adopted      map[string]string `json:"adopted,omitempty"`       // default IDs by their former IDs; see [run.adopt]
 
 	Events   int      `json:"events"`
 	Requests int      `json:"requests,omitempty"` // the highest Index

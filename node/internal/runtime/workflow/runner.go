@@ -8,11 +8,11 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/platform/admission"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
-	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -66,7 +66,7 @@ type Config struct {
 	// Code loads a version of a package. A temporary error is Unavailable.
 	Code func(ctx context.Context, hash string) (*service.Registry, error)
 	// ContentRule returns the current rule of a channel or job.
-	ContentRule func(startedBy string) workflowapi.ContentRule
+	ContentRule func(startedBy string) api.ContentRule
 	AcceptsWork func() bool
 	Limits      admission.Limits
 	Work        *service.Work

@@ -52,13 +52,13 @@ func (r *rules) forRun(startedBy string) *rule {
 
 // ContentRule returns the rule for a run that a channel or job starts now. The run retains it, because it
 // stores what the message log would have omitted.
-func (l *Log) ContentRule(startedBy string) workflowapi.ContentRule {
+func (l *Log) ContentRule(startedBy string) api.ContentRule {
 	r := l.rules.Load()
 	if r == nil {
-		return workflowapi.ContentRule{Hidden: true}
+		return api.ContentRule{Hidden: true}
 	}
 	rule := r.forRun(startedBy)
-	return workflowapi.ContentRule{Redact: rule.redact, Hidden: rule.content == keepNone}
+	return api.ContentRule{Redact: rule.redact, Hidden: rule.content == keepNone}
 }
 
 // RedactRun applies its original and the current rules to a run in place, and masks secrets. It removes inputs, results

@@ -9,10 +9,10 @@ import (
 	"testing"
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/storage/durable"
-	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb/sqldb" //nolint:depguard // a test has no node that would choose
 )
 
@@ -36,6 +36,6 @@ func Config(t *testing.T) outcomes.Config {
 	return outcomes.Config{
 		Node: "n", Dir: filepath.Join(dir, "outcomes"), ODB: db, Now: time.Now, Log: log, Cipher: durable.New(durable.Config{Ring: ring}),
 		RequireUpgraded: func(context.Context, string) error { return nil },
-		ContentRule:     func(string) workflowapi.ContentRule { return workflowapi.ContentRule{} },
+		ContentRule:     func(string) api.ContentRule { return api.ContentRule{} },
 	}
 }

@@ -46,7 +46,7 @@ func (h Handlers) lines(c *endpoint.Call, in logapi.Input) (logapi.LogLines, err
 		Search:    in.Search,
 		From:      in.From,
 		To:        in.To,
-		Limit:     int(min(in.Limit, maxLines)),
+		Limit:     min(in.Limit, maxLines),
 		Oldest:    in.Oldest,
 		Before:    in.Before,
 		After:     in.After,
