@@ -62,39 +62,49 @@ type Document struct {
 
 // Parse checks the syntax of a text that has one document. [Document.Value] checks the rest.
 func Parse(text string, o Options) (*Document, error) {
+	d := &Document{text: text, options: o}
 	source := maskSpecial(text)
-	d, err := load(text, source, o)
-	if err == nil {
-		return d, nil
+	for left := maxRepairs(text, o); ; left-- {
+		err := d.load(source)
+		if err == nil {
+			return d, nil
+		}
+		e, isSyntax := errors.AsType[*yaml.LoadError](err)
+		if !isSyntax {
+			return nil, err
+		}
+		repaired := repair(source, e)
+		if repaired == source || left == 0 {
+			return nil, d.syntaxError(e)
+		}
+		source = repaired
 	}
-	if tolerated := maskInvalid(source); tolerated != source {
-		return load(text, tolerated, o)
-	}
-	return nil, err
 }
 
-// load parses source, which is text with masked characters.
-func load(text, source string, o Options) (*Document, error) {
-	d := &Document{text: text, options: o, masked: source != text}
+// load parses source, which is the text after masking and repairs.
+func (d *Document) load(source string) error {
+	d.root, d.masked = nil, source != d.text
 	loader, err := yaml.NewLoader(strings.NewReader(source), limitDepth)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	for d.root == nil || !o.Extended {
+	for d.root == nil || !d.options.Extended {
 		var document yaml.Node
 		switch err := loader.Load(&document); {
 		case errors.Is(err, io.EOF):
-			return d, nil
+			return nil
+		case errors.As(err, new(*yaml.LoadError)):
+			return err
 		case err != nil:
-			return nil, d.syntaxError(err)
+			return fmt.Errorf("the document at line %d is not valid YAML", d.options.Line+1)
 		case document.Content[0].Tag == "!!null":
 		case d.root != nil:
-			return nil, d.errorAt(&document, "a second document starts here, but only one is allowed")
+			return d.errorAt(&document, "a second document starts here, but only one is allowed")
 		default:
 			d.root = document.Content[0]
 		}
 	}
-	return d, nil
+	return nil
 }
 
 // ErrorAt returns an error at a top-level key. If there is no such key, it is at the
@@ -114,11 +124,7 @@ func (d *Document) errorAt(n *yaml.Node, format string, args ...any) error {
 }
 
 // syntaxError explains an error of the parser, and replaces its messages that quote the text.
-func (d *Document) syntaxError(err error) error {
-	e, ok := errors.AsType[*yaml.LoadError](err)
-	if !ok {
-		return fmt.Errorf("the document at line %d is not valid YAML", d.options.Line+1)
-	}
+func (d *Document) syntaxError(e *yaml.LoadError) error {
 	at, reason := e.Mark, e.Message
 	if e.Stage == yaml.ScannerStage && (strings.Contains(reason, "end of stream") || strings.Contains(reason, "expected ':'")) {
 		at, reason = e.ContextMark, reason+" "+e.ContextMsg // the quote or key that is incomplete

@@ -57,7 +57,7 @@ func maskPunctuation(match string) string {
 // unmask returns the original value of a scalar.
 func unmask(n *yaml.Node) string {
 	restore := func(r rune) rune {
-		if original := r - privatePlane; original >= 0 && (isSpecial(original) || strings.ContainsRune(`,?-\`, original)) {
+		if original := r - privatePlane; original >= 0 && (isSpecial(original) || strings.ContainsRune(`,?-\%}:`, original)) {
 			return original
 		}
 		return r
@@ -80,9 +80,12 @@ func splitTightPair(pair []*yaml.Node) []*yaml.Node {
 	if !found || key.Style != 0 || value.Tag != "!!null" || value.Value != "" {
 		return pair
 	}
+	key.Value = strings.TrimRight(name, " ")
+	if strings.HasPrefix(rest, "%") {
+		return []*yaml.Node{&key, {Kind: yaml.ScalarNode, Tag: "!!str", Value: rest}}
+	}
 	if yaml.Load([]byte(rest), &document) != nil || len(document.Content) == 0 {
 		return pair
 	}
-	key.Value = name
 	return []*yaml.Node{&key, document.Content[0]}
 }

@@ -85,6 +85,52 @@ func TestToleratedForms(t *testing.T) {
 	}
 }
 
+// Stored settings have these forms, which are not valid YAML.
+func TestRepairs(t *testing.T) {
+	for text, want := range map[string]string{
+		"ä: %Y-%m-%d # c\nb: [%s, '%d']\n%YAML 1.2\n---": `{"b":["%s","%d"],"ä":"%Y-%m-%d"}`,
+		"a: }}\nb: {c: :, d: C:, e: Re: x}":              `{"a":"}}","b":{"c":":","d":"C:","e":"Re: x"}}`,
+		"ä: \"ü\"#c\nb: [1]#c\nc: x\"#y\nd: |\n 'e'#f\n": `{"b":[1],"c":"x\"#y","d":"'e'#f\n","ä":"ü"}`,
+		"{a:[1], b:{c:2}, d: 'e:[', f:%s, g :3}":         `{"a":[1],"b":{"c":2},"d":"e:[","f":"%s","g":3}`,
+		"a: # c\nb\nc:\n[1]\nd:\n-\ne":                   `{"a":"b","c":[1],"d":["e"]}`,
+		"a:\n  \tb: [\n    1\n\t]\n  c: 2":               `{"a":{"b":[1],"c":2}}`,
+		"a: %d\nb: {\n  c: ,\n  d: 1}":                   `{"a":"%d","b":{"c":null,"d":1}}`,
+	} {
+		if got := read(text, yamltree.Options{Extended: true}); got != want {
+			t.Errorf("%q: got %s, want %s", text, got, want)
+		}
+	}
+}
+
+func TestAmbiguousTextIsNotRepaired(t *testing.T) {
+	for _, text := range []string{
+		"a:\n\tb: 1", "a:\n- b:\n  \tc: 1", "a: |\n\tb\n", "a: {\n  b: 1\n  c: 2\n}", "a: 1\nb\n", "a: [1,,2]", "a: [1}",
+	} {
+		if got := read(text, yamltree.Options{Extended: true}); !strings.HasPrefix(got, "line ") {
+			t.Errorf("%q: got %s, want an error", text, got)
+		}
+	}
+}
+
+func TestRepairsAreLimited(t *testing.T) {
+	for _, c := range []struct {
+		item           string
+		count          int
+		extended, want bool
+	}{
+		{"- ''#\n", 4, false, true},
+		{"- ''#\n", 5, false, false},
+		{"- ''#\n", 100, true, true},
+		{"- ''#\n", 20_000, true, false},
+		{"- %d\n", 20_000, false, true},
+	} {
+		_, err := yamltree.Read(strings.Repeat(c.item, c.count), yamltree.Options{Extended: c.extended})
+		if (err == nil) != c.want {
+			t.Errorf("%+v: got %v", c, err)
+		}
+	}
+}
+
 func TestErrorsNameThePositionButNoValue(t *testing.T) {
 	for text, want := range map[string]string{
 		"a: *hunter2":             "line 11, column 4: no anchor is defined",
