@@ -24,7 +24,7 @@ import (
 const deployLong = `Deploys one or more service packages atomically, as one revision. PATH is either
 a single .ts, .js or .py file, whose name becomes the package name, or a folder.
 A folder contains TypeScript at its root or in src/, or Python at any depth,
-with tests and an optional signalbox.yaml:
+with tests and an optional signalbox.yaml of at most 1 MiB:
 
   name: shop.orders        # overrides the folder name
   settings: {currency: EUR}

@@ -22,8 +22,9 @@ import (
 
 // Limits of a package.
 const (
-	maxFiles   = 2000
-	maxPackage = 8 << 20 // bytes of all files
+	maxFiles    = 2000
+	maxPackage  = 8 << 20 // bytes of all files
+	maxSettings = 1 << 20 // bytes of a new settings file, whose parsing needs far more memory
 )
 
 // settingsFile is the optional file of a package with its name and settings.
@@ -112,10 +113,14 @@ func IsPlainPath(name string) bool {
 	return fs.ValidPath(name) && name != "." && !strings.ContainsAny(name, "\\\x00")
 }
 
-// settings reads the settings file. An error is a [*textfile.Fault] or a [*yamltree.Error].
+// settings reads the settings file. An error with a position is a [*textfile.Fault] or a
+// [*yamltree.Error].
 func (s *Source) settings() (packageFile, error) {
 	var file packageFile
 	raw := s.Files[settingsFile]
+	if len(raw) > maxSettings && !s.stored {
+		return file, fmt.Errorf("it has %d bytes, and the limit is %d MiB; move large data to another file of the package", len(raw), maxSettings>>20)
+	}
 	text, err := textfile.Decode(raw)
 	if err != nil && !s.stored {
 		return file, err
