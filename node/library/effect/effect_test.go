@@ -25,6 +25,8 @@ func TestReads(t *testing.T) {
 		http.request {}
 		http.request {"method":"HEAD","path":"/a?method=find","headers":{"X-Payment-Method":"card"},"query":{"payment_method":1}}
 		http.request {"method":"GET","json":{"query":{"_method":1}}}
+		http.request {"method":"GET","text":"a=1","content_type":"application/x-www-form-urlencoded"}
+		http.request {"method":"GET","text":"{}","headers":{"content-type":"application/vnd.api+json; charset=UTF-8"}}
 		http.request {"secrets":{"/headers/X-Token":{"secret":"a"}}}
 		redis.command {"command":"hgetall"}
 		redis.pipeline {"commands":[["GET","a"],["TTL","a"]]}
@@ -49,8 +51,18 @@ func TestWrites(t *testing.T) {
 		http.request {"query":{"$httpMethod":"DELETE"}}
 		http.request {"query":{"_method[]":"DELETE"}}
 		http.request {"path":"/a?b=1;%5Fmethod=DELETE"}
-		http.request {"method":"GET","text":"a=1&_METHOD=DELETE"}
-		http.request {"method":"GET","text":"{\"_method\":\"DELETE\"}"}
+		http.request {"method":"GET","text":"a=1&_METHOD=DELETE","content_type":"application/x-www-form-urlencoded"}
+		http.request {"method":"GET","text":"{\"_method\":\"DELETE\"}","content_type":"application/json"}
+		http.request {"method":"GET","text":"a"}
+		http.request {"method":"GET","text":"_method=DELETE","content_type":"application/json"}
+		http.request {"method":"GET","text":"--b","content_type":"multipart/form-data; boundary=b"}
+		http.request {"method":"GET","json":1,"content_type":"application/json","headers":{"content-type":"multipart/form-data; boundary=b"}}
+		http.request {"method":"GET","json":"&_method=DELETE&","content_type":"application/x-www-form-urlencoded"}
+		http.request {"method":"GET","json":1,"content_type":"application/json; charset=utf-16"}
+		http.request {"method":"GET","json":1,"headers":{"Content-Encoding":"br"}}
+		http.request {"method":"GET","json":1,"gzip":true}
+		http.request {"headers":{"cookie":"a=1; _method=DELETE"}}
+		http.request {"query":{"[_method]":"DELETE"}}
 		http.request {"method":"GET","json":{"_method":"DELETE"}}
 		http.request {"method":"GET","base64":"X21ldGhvZD1QVVQ="}
 		http.request {"secrets":{"/json/token":{"secret":"a"}}}

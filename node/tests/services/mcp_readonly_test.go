@@ -95,6 +95,7 @@ var overridingWork = []string{
 	`p.get("/o", { query: { _method: "DELETE" } })`,
 	`p.get("/o?a=1&%5Fmethod=DELETE")`,
 	`p.get("/o", { json: { _method: "DELETE" } })`,
+	`p.get("/o", { text: '--b\r\nContent-Disposition: form-data; name="_method"\r\n\r\nDELETE\r\n--b--\r\n', contentType: "multipart/form-data; boundary=b" })`,
 	`ctx.conn.http("header").get("/o")`,
 	`ctx.conn.http("query").get("/o")`,
 	`ctx.conn.http("url").get("/o")`,
@@ -103,18 +104,22 @@ var overridingWork = []string{
 func TestMCPReadOnlyRejectsMethodOverrides(t *testing.T) {
 	t.Parallel()
 	var received atomic.Int64
-	url := kittest.Serve(t, http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	url := kittest.Serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/o" {
 			received.Add(1)
+		}
+		if r.URL.Path == "/moved" {
+			http.Redirect(w, r, "/o?"+r.URL.Query().Get("to"), http.StatusTemporaryRedirect)
 		}
 	}))
 	a := newAgent(t)
 	a.Apply(strings.ReplaceAll(`
-- {kind: outgoing, name: partner, spec: {allow: [127.0.0.0/8], url: "URL"}}
+- {kind: outgoing, name: partner, spec: {allow: [127.0.0.0/8], url: "URL", follow_redirects: true}}
 - {kind: outgoing, name: header, spec: {allow: [127.0.0.0/8], url: "URL", headers: {x-HTTP-method-override: DELETE}}}
 - {kind: outgoing, name: query, spec: {allow: [127.0.0.0/8], url: "URL", query: {_method: DELETE}}}
 - {kind: outgoing, name: url, spec: {allow: [127.0.0.0/8], url: "URL/?_method=DELETE"}}`, "URL", url))
-	a.deployWork(overridingWork, `driver: sqlite, database: paid.sqlite`)
+	const toRead, toWrite = `p.get("/moved", { query: { to: "a=1" } })`, `p.get("/moved", { query: { to: "_method=DELETE" } })`
+	a.deployWork(append([]string{toRead, toWrite}, overridingWork...), `driver: sqlite, database: paid.sqlite`)
 	for _, work := range overridingWork {
 		input := fmt.Sprintf(`{"work":%q}`, work)
 		for _, tool := range []string{"work", "nested", "parallel"} {
@@ -126,6 +131,18 @@ func TestMCPReadOnlyRejectsMethodOverrides(t *testing.T) {
 		kittest.WantInvoke(t, a.API, "work", input, "{}")
 		if n := received.Swap(0); n != 1 {
 			t.Errorf("%s: the partner received %d requests from an ordinary call, want 1", work, n)
+		}
+	}
+
+	for work, want := range map[string]int64{toRead: 1, toWrite: 0} {
+		input := fmt.Sprintf(`{"work":%q}`, work)
+		kittest.Must(a.tryCall("work", input))(t)
+		if n := received.Swap(0); n != want {
+			t.Errorf("%s: a read-only tool followed %d redirects, want %d", work, n, want)
+		}
+		kittest.WantInvoke(t, a.API, "work", input, "{}")
+		if n := received.Swap(0); n != 1 {
+			t.Errorf("%s: an ordinary call followed %d redirects, want 1", work, n)
 		}
 	}
 

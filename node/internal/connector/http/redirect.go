@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"slices"
+
+	"signalbox.internal/node/library/effect"
 )
 
 const maxRedirects = 10
@@ -46,6 +48,8 @@ func (h *link) checkRedirect(p plan, next *http.Request, via []*http.Request) er
 	case !h.spec.FollowRedirect || leftOrigin(next) && !h.mayLeaveOrigin(p, next):
 		return http.ErrUseLastResponse
 	case next.Method != method && (!toResult || p.keepMethod):
+		return http.ErrUseLastResponse
+	case effect.IsReadOnly(next.Context()) && !effect.RequestReads(next.Method, next.Header, next.URL.RawQuery, nil): // a body is the one that plan checked
 		return http.ErrUseLastResponse
 	case len(via) > maxRedirects:
 		return fmt.Errorf("stopped after %d redirects", maxRedirects)

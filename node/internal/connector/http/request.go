@@ -64,7 +64,7 @@ type plan struct {
 	body   []byte
 	stream *io.SectionReader
 	spool  *service.Blobs
-	reads  bool // its method is safe, and nothing overrides it
+	reads  bool // its method is safe, and nothing can override it
 	safe   bool // may be sent again although it may have arrived
 	once   bool // never more than one attempt
 
@@ -133,8 +133,8 @@ func (h *link) plan(ctx context.Context, r request) (plan, error) {
 		trace.SetTargetWithTemplate(ctx, target, template)
 	}
 	overridden := effect.OverridesMethod(p.header, p.url.RawQuery)
-	p.reads = effect.SafeMethod(p.method) && !overridden
-	p.onlyFetches = p.reads && r.Body == nil && r.Stream == nil && p.header.Get("Idempotency-Key") == ""
+	p.reads = r.Stream == nil && effect.RequestReads(p.method, p.header, p.url.RawQuery, r.Body)
+	p.onlyFetches = p.reads && r.Body == nil && p.header.Get("Idempotency-Key") == ""
 	p.safe = r.Idempotent || !overridden && slices.Contains([]string{"GET", "HEAD", "OPTIONS", "PUT", "DELETE"}, p.method)
 	p.lossIsFinal = r.InOnce && r.Retry != retryKeyed
 	if r.Retry == retryKeyed && !p.safe {

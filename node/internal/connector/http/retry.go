@@ -30,7 +30,7 @@ func (h *link) do(ctx context.Context, r request) (response, error) {
 		return response{}, h.fail(http.StatusInternalServerError, service.CodeArguments, err.Error(), nil)
 	}
 	if !p.reads && effect.IsReadOnly(ctx) {
-		return response{}, service.ReadOnlyError("an HTTP request with a method override")
+		return response{}, service.ReadOnlyError("an HTTP request with a possible method override")
 	}
 	if r.Timeout > 0 {
 		var cancel context.CancelFunc
