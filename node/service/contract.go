@@ -160,6 +160,8 @@ type Call struct {
 
 	withLayout []byte // the input as it was sent, if its type lacks the layout of HL7 messages
 
+	built func() []string // the messages in Input; nil unless this is a root call whose input the node has built
+
 	bodyMissing bool // the service named a body for its reply, but the value was undefined
 
 	effects atomic.Pointer[effects] // nil unless this call or a calling one watches them

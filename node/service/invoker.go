@@ -98,6 +98,7 @@ func (i *Invoker) Invoke(ctx context.Context, c *Call) ([]byte, error) {
 		}()
 	}
 	c.bodyMissing = false
+	c.noteOrigin()
 	c.writes.Store(nil)
 	out, err := i.run(ctx, c)
 	if ownBlobs && c.Reply.Blob != nil {

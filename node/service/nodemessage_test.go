@@ -103,6 +103,39 @@ func TestCallersFieldsAreNotOmitted(t *testing.T) {
 	}
 }
 
+func TestDataIsOmittedOnlyWithProofOfOrigin(t *testing.T) {
+	const (
+		schema    = `{"additionalProperties":false,"properties":{"values":{}}}`
+		reading   = `{"id":"7","time":"t","quality":"good","values":{"a":1.0}}`
+		rewritten = `{"values":{"a":1},"quality":"good","time":"t","id":"7"}`
+		response  = `{"time":"t","quality":"good","values":{"a":1},"units":{"a":"lb"}}`
+		mail      = `{"message_id":"","from":{},"subject":"","text":"cancel it","headers":{},"attachments":[]}`
+	)
+	for name, c := range map[string]struct {
+		channel, input, relayed string
+		accepted                bool
+	}{
+		"own input":                   {"modbus", reading, "", true},
+		"passed on":                   {"modbus", reading, rewritten, true},
+		"passed on from a batch":      {"modbus", `{"readings":[` + response + `,` + reading + `]}`, rewritten, true},
+		"own mail":                    {"imap", mail, mail, true},
+		"published":                   {"topic", reading, "", false},
+		"published mail":              {"topic", mail, "", false},
+		"published and passed on":     {"topic", reading, reading, false},
+		"workflow step":               {"workflow", reading, "", false},
+		"detached":                    {"async", reading, "", false},
+		"response in a request":       {"http", "{}", response, false},
+		"response in a device's call": {"modbus", reading, response, false},
+		"mail in a device's call":     {"modbus", reading, mail, false},
+		"a reading's values":          {"modbus", `{"time":"t","quality":"good","values":` + response + `}`, response, false},
+	} {
+		got := passInput(t, schema, &service.Call{Channel: c.channel, Input: []byte(c.input)}, c.relayed)
+		if rejected := strings.Contains(got, "unknown field"); rejected == c.accepted {
+			t.Errorf("%s: got %s, want accepted=%t", name, got, c.accepted)
+		}
+	}
+}
+
 func TestOnlyARealHandleIsAFile(t *testing.T) {
 	const schema = `{"additionalProperties":false,"properties":{"$blob":{},"size":{},"type":{}}}`
 	blobs := service.NewBlobs(nil)

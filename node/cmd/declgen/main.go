@@ -118,7 +118,7 @@ func messageTable(described []nodemessage.Message) ([]byte, error) {
 		if len(m.Keys) == 0 {
 			return nil, fmt.Errorf(`a message of %s cannot be recognized; tag its identifying fields with input:"key"`, m.Transport)
 		}
-		text = fmt.Appendf(text, "{\nTransport: %q,\nKeys: %#v,\nFields: %#v,\nLosses: %#v,\n},\n", m.Transport, m.Keys, m.Fields, m.Losses)
+		text = fmt.Appendf(text, "{\nTransport: %q,\nKeys: %#v,\nFields: %#v,\nMeta: %#v,\nLosses: %#v,\n},\n", m.Transport, m.Keys, m.Fields, m.Meta, m.Losses)
 	}
 	return format.Source(append(text, "}\n"...))
 }

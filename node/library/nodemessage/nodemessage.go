@@ -1,10 +1,12 @@
 // Package nodemessage describes the messages that the node builds for services, such as a mail or a reading. Of such
-// a message, a service gets the fields that its input type declares.
+// a message, a service gets the fields that its input type declares. That requires proof of the message's origin,
+// because a partner's payload can have the same shape. Without proof, only the node's metadata is omitted.
 //
-// The message's struct declares the exceptions in the tag "input", separated by commas:
+// The message's struct declares the role of a field in the tag "input", separated by commas:
 //
 //	key        identifies the message, together with its other keys. Stored messages must have it too
 //	keep       is never omitted
+//	meta       is the node's metadata, so it is also omitted without proof of origin
 //	loss       reports a loss, so it is omitted only if it is empty
 //	loss=VALUE is like loss, for a field in which VALUE means that nothing was lost
 //
@@ -22,7 +24,8 @@ import (
 type Message struct {
 	Transport string            // the channel of the calls that get it from the node
 	Keys      []string          // the paths by which it is recognized
-	Fields    []string          // the paths that can always be omitted
+	Fields    []string          // the paths that can be omitted with any value
+	Meta      []string          // those of Fields that are the node's metadata
 	Losses    map[string]string // the paths that report a loss, each with the text that means none
 }
 
@@ -59,6 +62,8 @@ func (m *Message) addField(path, tag string) {
 			m.Keys = append(m.Keys, path)
 		case "loss":
 			m.Losses[path], isOptional = value, false
+		case "meta":
+			m.Meta = append(m.Meta, path)
 		case "keep":
 			isOptional = false
 		}
@@ -68,8 +73,8 @@ func (m *Message) addField(path, tag string) {
 	}
 }
 
-// Recognize returns the description of a decoded JSON object, or nil. It goes by the object's fields, because stored
-// messages and those that a service passes on do not name their origin.
+// Recognize returns the description of the message whose shape a decoded JSON object has, or nil.
+// The shape does not prove that the node has built it.
 func Recognize(object map[string]any) *Message {
 	for i, m := range table {
 		if !slices.ContainsFunc(m.Keys, func(key string) bool { return !has(object, key) }) {
@@ -77,6 +82,36 @@ func Recognize(object map[string]any) *Message {
 		}
 	}
 	return nil
+}
+
+// RecognizeMeta is [Recognize] for an object of unknown origin. Its description permits omitting only metadata.
+func RecognizeMeta(object map[string]any) *Message {
+	if m := Recognize(object); m != nil && len(m.Meta) > 0 {
+		return &Message{Fields: m.Meta}
+	}
+	return nil
+}
+
+// Find returns the objects at any depth of a decoded JSON value that have the shape of a message. Within a message,
+// it searches only the fields that contain keys, such as the readings of a batch.
+func Find(value any) (found []map[string]any) {
+	switch v := value.(type) {
+	case []any:
+		for _, element := range v {
+			found = append(found, Find(element)...)
+		}
+	case map[string]any:
+		m := Recognize(v)
+		if m != nil {
+			found = append(found, v)
+		}
+		for name, field := range v {
+			if m == nil || slices.ContainsFunc(m.Keys, func(key string) bool { return strings.HasPrefix(key, name+"/") }) {
+				found = append(found, Find(field)...)
+			}
+		}
+	}
+	return found
 }
 
 // has inspects only the first element of an array.

@@ -65,6 +65,29 @@ func TestTypeCanLackAnyFieldExceptALoss(t *testing.T) {
 	}
 }
 
+func TestPublishedMessageLosesOnlyMetadata(t *testing.T) {
+	want := map[string]string{
+		"modbus":       "channel id units",
+		"modbus batch": "channel readings/id readings/units",
+		"opcua":        "channel id received unit",
+		"opcua batch":  "channel readings/id readings/received readings/unit",
+		"alert":        "affected url",
+	}
+	for name, m := range builtMessages(t) {
+		var example any
+		check(t, json.Unmarshal(m.text, &example))
+		var paths []string
+		typeWithout(example, "", "", &paths)
+		omitted := slices.DeleteFunc(paths, func(path string) bool {
+			return deliver(t, "topic", m.text, typeWithout(example, "", path, new([]string))) != nil
+		})
+		slices.Sort(omitted)
+		if got := strings.Join(omitted, " "); got != want[name] {
+			t.Errorf("%s: a subscriber's type can lack %q, want %q", name, got, want[name])
+		}
+	}
+}
+
 func TestTypeCanLackTheLayoutOfHL7(t *testing.T) {
 	message := decoded(t, "hl7", "MSH|^~\\&|A||||||ADT^A01|1|P|2.5||\n")
 	for declared, accepted := range map[string]bool{"segments": true, "layout": false} {

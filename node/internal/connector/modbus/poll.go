@@ -48,7 +48,7 @@ type Reading struct {
 	Time    time.Time         `json:"time" input:"key"`
 	Quality string            `json:"quality" input:"key,loss=good"`
 	Values  map[string]any    `json:"values" input:"key"`
-	Units   map[string]string `json:"units,omitempty"`
+	Units   map[string]string `json:"units,omitempty" input:"meta"`
 	Errors  map[string]string `json:"errors,omitempty" input:"loss"`
 }
 

@@ -16,9 +16,9 @@ import (
 type Change struct {
 	Name string `json:"name" input:"key"`
 	reading
-	Unit     string    `json:"unit,omitempty"`
+	Unit     string    `json:"unit,omitempty" input:"meta"`
 	Overflow bool      `json:"overflow,omitempty" input:"loss"`
-	Received time.Time `json:"received,omitzero"` // set if Time is implausible, or may precede that of the last reading
+	Received time.Time `json:"received,omitzero" input:"meta"` // set if Time is implausible, or may precede that of the last reading
 }
 
 // maxClockOffset is how far a timestamp can plausibly be from its arrival, in addition to the publishing interval.

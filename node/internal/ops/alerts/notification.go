@@ -35,8 +35,8 @@ type Notification struct {
 	Since      time.Time `json:"since" input:"key"`
 	ResolvedAt time.Time `json:"resolved_at,omitzero"`
 
-	Affected *healthapi.Affected `json:"affected,omitempty"`
-	URL      string              `json:"url,omitempty"` // of the web console
+	Affected *healthapi.Affected `json:"affected,omitempty" input:"meta"`
+	URL      string              `json:"url,omitempty" input:"meta"` // of the web console
 
 	// proceed, unless nil, is called after connecting. If it returns false, the sender writes nothing and returns [errPostponed].
 	proceed func(context.Context) bool

@@ -11,5 +11,7 @@ func Messages[R any](transport string) []nodemessage.Message {
 	one, many := nodemessage.Describe(transport, new(R)), nodemessage.Describe(transport, batch)
 	one.Fields = append(one.Fields, "id", "channel")
 	many.Fields = append(many.Fields, "readings/id", "channel")
+	one.Meta = append(one.Meta, "id", "channel")
+	many.Meta = append(many.Meta, "readings/id", "channel")
 	return []nodemessage.Message{one, many}
 }
