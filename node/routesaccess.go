@@ -17,8 +17,9 @@ func (n *Node) accessRoutes() []endpoint.Route {
 			Access: n.accounts,
 		}.Routes(),
 		joinadmin.Handlers{
-			Admission: n.admission,
-			Access:    n.accounts,
+			Admission:       n.admission,
+			RequireUpgraded: n.requireUpgraded,
+			Access:          n.accounts,
 		}.Routes(),
 	)
 }

@@ -1,12 +1,14 @@
 package admin_test
 
 import (
+	"context"
 	"slices"
 
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/ops/access/accessadmin"
 	"signalbox.internal/node/internal/ops/joining/joinadmin"
+	"signalbox.internal/odb"
 )
 
 func newAccess(cfg parts, b *box) *access.Manager {
@@ -26,8 +28,11 @@ func accessRoutes(cfg parts, b *box) []endpoint.Route {
 			Access: cfg.Access,
 		}.Routes(),
 		joinadmin.Handlers{
-			Admission: b,
-			Access:    cfg.Access,
+			Admission:       b,
+			RequireUpgraded: func(context.Context, string) error { return errUpgrading },
+			Access:          cfg.Access,
 		}.Routes(),
 	)
 }
+
+var errUpgrading = odb.Errorf(odb.Invalid, "", "", "the upgrade is not complete")

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 
@@ -20,6 +21,7 @@ import (
 	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/odb"
 )
 
 // newSetting is a setting of a channel that the previous release cannot store.
@@ -126,6 +128,25 @@ func (c *releasedCluster) refusesToStart(members, command, dir string) {
 	}
 }
 
+// cannotJoin requires that a binary is rejected as a node and as a witness, and that this uses no token.
+func (c *releasedCluster) cannotJoin(binary, want string) {
+	c.t.Helper()
+	for _, args := range [][]string{
+		{"join", c.Token(joinapi.CreateJoinToken{}), "--name", "late"},
+		{"witness", c.Token(joinapi.CreateJoinToken{Witness: true}), "--name", "late", "--listen", testkit.Address(c.t)},
+	} {
+		out, err := exec.CommandContext(c.t.Context(), binary, append(args, "--dir", c.t.TempDir())...).CombinedOutput()
+		if err == nil || !strings.Contains(string(out), want) {
+			c.t.Fatalf("%s: got %v: %s; want %q", args[0], err, out, want)
+		}
+	}
+	tokens, err := c.first.API.List(c.t.Context(), joinapi.ListJoinTokens, wire.None{})
+	c.must(err)
+	if unused := slices.DeleteFunc(tokens, func(token odb.JoinToken) bool { return token.Left == 0 }); len(unused) < 2 {
+		c.t.Fatalf("the unused tokens are %+v, want both", unused)
+	}
+}
+
 // digests omits what carries no data: empty files, and the index that any reader of SQLite builds.
 func (c *releasedCluster) digests(dir string) map[string]string {
 	c.t.Helper()
@@ -188,6 +209,8 @@ func TestRollingUpgradeAndRollback(t *testing.T) {
 	if served, wrong := load.End(), load.Wrong(); served == 0 || len(wrong) > 0 {
 		t.Errorf("%d requests were served, and these failed: %q", served, wrong)
 	}
+
+	c.cannotJoin(previous, "the cluster runs a newer release than this host")
 }
 
 func TestUpgradeIsRefusedBesideAnOlderRelease(t *testing.T) {
@@ -197,9 +220,11 @@ func TestUpgradeIsRefusedBesideAnOlderRelease(t *testing.T) {
 	older, current := testkit.BinaryOf(t, "e047736"), builder.Binary(t)
 	c := newReleasedCluster(t, older)
 
+	c.cannotJoin(current, "install Signalbox "+release.Previous.Version())
 	c.refuses(second+", witness third", older, "upgrade", current, "--dir", c.first.Dir)
 	c.must(c.first.Stop())
 	c.refusesToStart(second+", witness third", "run", c.first.Dir)
+	c.refuses(second+", witness third", current, "odb", "migrate", "--dir", c.first.Dir)
 	c.first.Start()
 	c.accepts(c.first, "old", "status: 201")
 	c.serves(c.first)

@@ -14,11 +14,13 @@ import (
 	"net/netip"
 	"net/url"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/release"
 )
 
 // Prefix equals [api.Prefix].
@@ -214,6 +216,7 @@ func (c *Client) build(ctx context.Context, base *url.URL, req request) (*http.R
 	}
 	maps.Copy(hr.Header, req.header)
 	hr.Header.Set("User-Agent", c.agent)
+	hr.Header.Set(release.Header, strconv.Itoa(int(release.Current)))
 	hr.Header.Set("Accept", "application/json, application/problem+json, */*;q=0.5")
 	if req.file != nil {
 		hr.Header.Set("Content-Type", "application/octet-stream")

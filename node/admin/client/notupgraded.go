@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/http"
-	"strconv"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/release"
@@ -27,14 +26,22 @@ func (e *NotUpgraded) Unwrap() error { return e.Problem }
 // rejection returns the error for an unsuccessful response to req.
 func (c *Client) rejection(ctx context.Context, req request, resp *http.Response, raw []byte) error {
 	p := readProblem(resp, raw)
-	level, _ := strconv.Atoi(resp.Header.Get(release.Header)) //nolint:errcheck // the releases without the header are older
-	if release.Level(level) >= release.Current {
+	if release.IsCurrent(resp.Header) {
 		return p
 	}
 	if p.Code == api.CodeMethod || p.Code == api.CodeNotFound && c.lacksPath(ctx, req.path) {
 		return &NotUpgraded{Host: resp.Request.URL.Host, Problem: p}
 	}
 	return p
+}
+
+// CheckRelease returns an error if the node runs a release before the previous one. It needs no credentials, so it
+// asks for a route that the previous release introduced.
+func (c *Client) CheckRelease(ctx context.Context) error {
+	if !c.lacksPath(ctx, path("todo")) {
+		return nil
+	}
+	return fmt.Errorf("this release cannot run beside the cluster's older release; install Signalbox %s on every member first", release.Previous.Version())
 }
 
 // lacksPath distinguishes an unknown path from a missing object, which have the same code. No route

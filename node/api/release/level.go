@@ -5,6 +5,8 @@
 package release
 
 import (
+	"net/http"
+	"strconv"
 	"strings"
 
 	"golang.org/x/mod/semver"
@@ -13,7 +15,7 @@ import (
 // Level numbers the releases from 1. Zero means that the release is not known.
 type Level int
 
-// Header has the level of the responding node, in every response of the admin API.
+// Header has the sender's level, in every response of the admin API and every request of its Go client.
 const Header = "X-Signalbox-Level"
 
 // versions has the version of each level, starting with level 1. A new release adds its own.
@@ -57,3 +59,9 @@ func (l Level) Version() string {
 
 // Unsupported reports whether the release is known to be older than [Previous].
 func (l Level) Unsupported() bool { return l > 0 && l < Previous }
+
+// IsCurrent reports whether the sender of a request or response has this level or a later one.
+func IsCurrent(h http.Header) bool {
+	level, err := strconv.Atoi(h.Get(Header))
+	return err == nil && Level(level) >= Current
+}

@@ -8,7 +8,7 @@ export const backup = {
   'backup.cut': 'Die Windows-App kann eine so große Datei nicht hochladen. Prüfen Sie sie über die Befehlszeile:',
   'backup.done': 'Die Sicherung wurde erstellt und geprüft.',
   'backup.go': 'Sicherung erstellen',
-  'backup.help': 'Der ganze Cluster in einer verschlüsselten Datei: Datenbank mit Verlauf, Pakete, Konten, Zertifizierungsstelle, Schlüssel und die SQLite-Datenbanken der Dienste.',
+  'backup.help': 'Der ganze Cluster in einer verschlüsselten Datei: Datenbank mit Verlauf, Pakete, Konten, Zertifizierungsstelle und Schlüssel. Sobald alle Knoten aktualisiert sind, enthält sie auch die SQLite-Datenbanken der Dienste.',
   'backup.inspect': 'Sicherung prüfen',
   'backup.inspect.help': 'Prüft die gesamte Datei und zeigt ihren Inhalt, ohne etwas zu speichern oder zu ändern.',
   'backup.lacks': 'Die Sicherung ist lesbar, aber der Code einiger Dienste fehlt. Rollen Sie diese erneut aus und erstellen Sie eine neue Sicherung.',

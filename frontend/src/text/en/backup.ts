@@ -7,7 +7,7 @@ export const backup = {
   'backup.cut': 'The Windows app cannot upload a file this large. Inspect it from the command line:',
   'backup.done': 'Backup created and verified.',
   'backup.go': 'Create backup',
-  'backup.help': 'Back up the whole cluster to one encrypted file: the database and its history, packages, accounts, the certificate authority, keys and the SQLite databases of services.',
+  'backup.help': 'Back up the whole cluster to one encrypted file: the database and its history, packages, accounts, the certificate authority and keys. Once every node is upgraded, it also has the SQLite databases of services.',
   'backup.inspect': 'Inspect a backup',
   'backup.inspect.help': 'A node verifies the entire file and lists its contents. Nothing is stored or changed.',
   'backup.lacks': 'The backup is readable, but the code of some services is missing. Redeploy them, then create a new backup.',

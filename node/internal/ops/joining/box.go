@@ -166,6 +166,9 @@ func (j *joiner) askAt(ctx context.Context, address string) (*joinapi.JoinBundle
 		return nil, err
 	}
 	defer c.Close()
+	if err := c.CheckRelease(ctx); err != nil { // before the token is used
+		return nil, err
+	}
 	salt, err := j.bind(ctx, c)
 	if err != nil {
 		return nil, err

@@ -144,6 +144,11 @@ func ask(ctx context.Context, now func() time.Time, address, ca string, in joina
 		return joinapi.WitnessAnswer{}, err
 	}
 	defer c.Close()
+	if in.Token != "" {
+		if err := c.CheckRelease(ctx); err != nil {
+			return joinapi.WitnessAnswer{}, err
+		}
+	}
 	return c.Call(ctx, joinapi.JoinAsWitness, wire.WithBody(in))
 }
 

@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/config"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/security"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/node/internal/storage/link"
 	"signalbox.internal/node/internal/storage/pause"
 	"signalbox.internal/node/internal/storage/raftgroup"
@@ -52,8 +53,12 @@ func OpenStopped(cfg config.Config, log *slog.Logger) (*Stopped, error) {
 // Close unlocks the data directory.
 func (s *Stopped) Close() error { return s.unlock() }
 
-// DSN returns the ODB's location after following all moves. It may contain a password.
+// DSN returns the ODB's location after following all moves. It may contain a password. It fails beside a member
+// that could not read the ODB after a migration.
 func (s *Stopped) DSN(ctx context.Context) (string, error) {
+	if err := level.CheckNode(ctx, s.place.Dir, s.cluster); err != nil {
+		return "", err
+	}
 	dsn := s.place.Start(ctx)
 	for range link.MaxMoves {
 		m := s.movedTo(ctx, dsn)

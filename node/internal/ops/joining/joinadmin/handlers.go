@@ -27,6 +27,8 @@ type Admission interface {
 type Handlers struct {
 	Admission Admission
 	Access    *access.Manager // throttles guesses, and issues and checks join tokens
+	// RequireUpgraded fails while a member has an earlier release; see level.Gate.
+	RequireUpgraded func(ctx context.Context, usedBy string) error
 }
 
 // Routes returns the operations with their handlers.

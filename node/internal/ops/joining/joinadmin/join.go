@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/release"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/onetime"
 	"signalbox.internal/node/wire"
@@ -35,6 +36,9 @@ func (h Handlers) join(c *endpoint.Call, req wire.Body[joinapi.JoinAsk]) (joinap
 	if err := h.Access.CheckJoinToken(c.Context(), in.Token); err != nil {
 		return joinapi.JoinAnswer{}, err
 	}
+	if err := h.checkRelease(c); err != nil {
+		return joinapi.JoinAnswer{}, err
+	}
 	out, err := h.Admission.Join(c.Context(), in, c.Addr())
 	if err != nil {
 		if odb.KindOf(err) == odb.Denied {
@@ -51,6 +55,22 @@ func (h Handlers) join(c *endpoint.Call, req wire.Body[joinapi.JoinAsk]) (joinap
 	return out, nil
 }
 
+// checkRelease rejects a host with an earlier release once the upgrade is complete. It could not read the cluster's
+// data, and its edits would drop the fields that it lacks.
+func (h Handlers) checkRelease(c *endpoint.Call) error {
+	if release.IsCurrent(c.Header) {
+		return nil
+	}
+	err := h.RequireUpgraded(c.Context(), "the join")
+	if odb.KindOf(err) == odb.Invalid {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return endpoint.Reject(http.StatusConflict, api.CodeConflict, "the cluster runs a newer release than this host; install Signalbox %s on this host, and join again", release.Current.Version())
+}
+
 // joinAsWitness lets a witness in. Whoever guesses secrets has to wait.
 func (h Handlers) joinAsWitness(c *endpoint.Call, req wire.Body[joinapi.WitnessAsk]) (joinapi.WitnessAnswer, error) {
 	in := req.Body
@@ -59,6 +79,11 @@ func (h Handlers) joinAsWitness(c *endpoint.Call, req wire.Body[joinapi.WitnessA
 	}
 	if err := h.Access.CheckJoinToken(c.Context(), in.Token); err != nil {
 		return joinapi.WitnessAnswer{}, err
+	}
+	if in.Token != "" {
+		if err := h.checkRelease(c); err != nil {
+			return joinapi.WitnessAnswer{}, err
+		}
 	}
 	out, err := h.Admission.Witness(c.Context(), in)
 	if err != nil {
