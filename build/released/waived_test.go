@@ -12,6 +12,7 @@ var deliberateRemovals = map[string]string{
 	"hl7_exact":      "hl7_exact",
 	"extend_timeout": "extend_timeout",
 	"model.order":    "Omit `order`",
+	"work_unknown":   "work_unknown",
 	"ParseExact":     "ParseExact",
 	"DecodeExact":    "DecodeExact",
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -240,7 +241,7 @@ func TestHistoryPages(t *testing.T) {
 		if page.Next == "" {
 			break
 		}
-		must2(fmt.Sscan(page.Next, &q.Before))(t)
+		q.Before = new(must2(strconv.ParseInt(page.Next, 10, 64))(t))
 	}
 	if !slices.Equal(got, []int64{8, 7, 6, 5, 4, 3, 2}) {
 		t.Errorf("pages hold the revisions %v", got)

@@ -86,19 +86,12 @@ func TestNoTokenWithoutItsCreators(t *testing.T) {
 	root, forBob := r.as(t, odb.Admin), accessapi.CreateToken{Account: "bob", NoExpiry: true}
 	must(t, r.store.CreateAccount(ctx, odb.Account{Name: "bob", Role: odb.Admin}))
 	derived := r.with(t, must2(root.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(forBob)))(t).Secret)
-	var faults odb.Faults
-	faults.Add("", "a member runs an earlier release")
-	failure, unsupported := io.EOF, faults.Err("", "")
-	for _, cause := range []*error{&unsupported, &failure} {
-		cursors.cause.Store(cause)
-		problemOf(t, second(derived.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(forBob))), http.StatusServiceUnavailable)
-		problemOf(t, second(derived.Call(ctx, joinapi.CreateJoinTokenOp, wire.WithBody(joinapi.CreateJoinToken{}))), http.StatusServiceUnavailable)
-	}
+	cursors.cause.Store(&io.EOF)
+	problemOf(t, second(derived.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(forBob))), http.StatusServiceUnavailable)
+	problemOf(t, second(derived.Call(ctx, joinapi.CreateJoinTokenOp, wire.WithBody(joinapi.CreateJoinToken{}))), http.StatusServiceUnavailable)
 	problemOf(t, second(root.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(forBob))), http.StatusServiceUnavailable)
-	cursors.cause.Store(&unsupported)
-	must2(root.Call(ctx, accessapi.CreateTokenOp, wire.WithBody(forBob)))(t)
 	cursors.cause.Store(nil)
-	if held := must2(root.Call(ctx, accessapi.ShowAccountAccess, wire.Name{Name: "bob"}))(t).Held; len(held) != 2 {
-		t.Errorf("got %+v, want the two issued tokens", held)
+	if held := must2(root.Call(ctx, accessapi.ShowAccountAccess, wire.Name{Name: "bob"}))(t).Held; len(held) != 1 {
+		t.Errorf("got %+v, want only the issued token", held)
 	}
 }

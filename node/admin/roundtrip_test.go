@@ -232,10 +232,10 @@ func sampleCalls(t *testing.T, c *client.Client) {
 	problemOf(t, second(c.Call(ctx, trialapi.PreviewSample, wire.WithBody(trialapi.SampleRequest{Channel: []byte("{}")}))), http.StatusUnprocessableEntity)
 	must2(0, c.Do(ctx, integrationapi.IntegrationGallery, integrationapi.IntegrationGalleryInput{Name: "a", Zone: "UTC"}))(t)
 	problemOf(t, c.Do(ctx, integrationapi.OpenIntegration, wire.Name{Name: "none"}), http.StatusNotFound)
-	problemOf(t, c.Do(ctx, integrationapi.AnalyzeSample, wire.WithBody(integrationapi.AnalyzeRequest{})), http.StatusUnprocessableEntity)
-	problemOf(t, c.Do(ctx, integrationapi.DescribeTarget, wire.WithBody(integrationapi.DescribeRequest{})), http.StatusUnprocessableEntity)
-	problemOf(t, c.Do(ctx, integrationapi.PreviewIntegration, wire.WithBody(integrationapi.PreviewRequest{})), http.StatusUnprocessableEntity)
-	problemOf(t, c.Do(ctx, integrationapi.SaveIntegration, wire.WithBody(integrationapi.SaveRequest{})), http.StatusUnprocessableEntity)
+	for _, action := range []string{"analyze", "describe", "preview", "save"} {
+		op := wire.Op[wire.Body[struct{}], wire.None]{Method: http.MethodPost, Path: "/integration-editor/" + action}
+		problemOf(t, c.Do(ctx, op, wire.Body[struct{}]{}), http.StatusUnprocessableEntity)
+	}
 	problemOf(t, second(c.Call(ctx, trialapi.ListTables, wire.Name{Name: "none"})), http.StatusNotFound)
 	problemOf(t, second(c.Call(ctx, deviceapi.ReadRegisters, wire.WithNameAndBody("none", deviceapi.RegisterQuery{}))), http.StatusNotFound)
 	problemOf(t, second(c.Call(ctx, deviceapi.ParseRegisterList, wire.WithBody(deviceapi.RegisterImport{}))), http.StatusUnprocessableEntity)

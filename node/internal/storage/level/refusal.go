@@ -139,6 +139,6 @@ func refuse(ctx context.Context, trust cluster.PeerConfig, probes []probe) error
 	if len(older) == 0 {
 		return nil
 	}
-	return fmt.Errorf("this release cannot run beside the older release of %s; install Signalbox %s on every member first, or stop all members and then upgrade them",
+	return fmt.Errorf("this release cannot run beside the older release of %s; install Signalbox %s on them first, or stop them and upgrade them to this release",
 		strings.Join(older, ", "), release.Previous.Version())
 }
