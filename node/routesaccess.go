@@ -17,9 +17,9 @@ func (n *Node) accessRoutes() []endpoint.Route {
 			Access: n.accounts,
 		}.Routes(),
 		joinadmin.Handlers{
-			Admission:       n.admission,
-			RequireUpgraded: n.requireUpgraded,
-			Access:          n.accounts,
+			Admission: n.admission,
+			Upgrading: func() bool { return n.level.Upgrading() },
+			Access:    n.accounts,
 		}.Routes(),
 	)
 }

@@ -1,14 +1,12 @@
 package admin_test
 
 import (
-	"context"
 	"slices"
 
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/internal/ops/access/accessadmin"
 	"signalbox.internal/node/internal/ops/joining/joinadmin"
-	"signalbox.internal/odb"
 )
 
 func newAccess(cfg parts, b *box) *access.Manager {
@@ -28,11 +26,9 @@ func accessRoutes(cfg parts, b *box) []endpoint.Route {
 			Access: cfg.Access,
 		}.Routes(),
 		joinadmin.Handlers{
-			Admission:       b,
-			RequireUpgraded: func(context.Context, string) error { return errUpgrading },
-			Access:          cfg.Access,
+			Admission: b,
+			Upgrading: func() bool { return true },
+			Access:    cfg.Access,
 		}.Routes(),
 	)
 }
-
-var errUpgrading = odb.Errorf(odb.Invalid, "", "", "the upgrade is not complete")

@@ -32,6 +32,8 @@ func (b *box) Join(_ context.Context, in joinapi.JoinAsk, _ string) (joinapi.Joi
 	return joinapi.JoinAnswer{State: odb.JoinWaiting, Code: "AB23-CD45"}, nil
 }
 
+func (*box) AnnounceLevel(context.Context, joinapi.JoinAsk) {}
+
 func (b *box) Witness(context.Context, joinapi.WitnessAsk) (joinapi.WitnessAnswer, error) {
 	return joinapi.WitnessAnswer{Cluster: "test", Certificate: []byte("PEM")}, nil
 }

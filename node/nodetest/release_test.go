@@ -210,6 +210,7 @@ func TestRollingUpgradeAndRollback(t *testing.T) {
 		t.Errorf("%d requests were served, and these failed: %q", served, wrong)
 	}
 
+	c.Join(c.Token(joinapi.CreateJoinToken{}), c.Add()) // it has not started
 	c.cannotJoin(previous, "the cluster runs a newer release than this host")
 }
 
@@ -269,7 +270,7 @@ func TestStoppedClusterIsUpgraded(t *testing.T) {
 	sameDefinitions(t, c.first, c.second)
 }
 
-// A new cluster accepts new features as soon as its nodes are ready, and while one is down.
+// A new cluster accepts new features as soon as its nodes are ready, and while one is down or has not started.
 func TestNewFeaturesNeedNoRunningMembers(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
@@ -279,9 +280,8 @@ func TestNewFeaturesNeedNoRunningMembers(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.Join(f.Token(joinapi.CreateJoinToken{}), f.Add())
-	_, err := f.Boxes[0].API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: channelFile("b", newSetting)}))
-	if want := "node box3 has joined and has not started yet"; err == nil || !strings.Contains(err.Error(), want) {
-		t.Errorf("apply returned %v, want %q", err, want)
+	if _, err := f.Boxes[0].API.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: channelFile("b", newSetting)})); err != nil {
+		t.Errorf("with a node that has joined and not started: %v", err)
 	}
 }
 

@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/cluster"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/storage/level"
 	"signalbox.internal/node/wire/joinapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/hostfs"
@@ -35,6 +36,7 @@ const op = "add node"
 
 // Store is the part of the ODB that says who may join and who has.
 type Store interface {
+	odb.Marks
 	odb.Members
 	odb.Joins
 	odb.Accounts
@@ -165,6 +167,18 @@ func (a *Admission) Join(ctx context.Context, in joinapi.JoinAsk, addr string) (
 		return a.awaitApproval(ctx, r, in)
 	}
 	return a.letIn(ctx, id, in.Name, "join token of "+token.By, in.Replace)
+}
+
+// AnnounceLevel records that an admitted host has this release, so that a completed upgrade stays complete until the
+// host starts. A failure is only logged, because the node announces its level at its start too.
+func (a *Admission) AnnounceLevel(ctx context.Context, in joinapi.JoinAsk) {
+	id, err := idOfRequest(in.Request)
+	if err == nil {
+		err = level.Announce(ctx, a.cfg.Store, id)
+	}
+	if err != nil {
+		a.cfg.Log.WarnContext(ctx, "cannot record the release of a node that has joined", "name", in.Name, "error", err)
+	}
 }
 
 // checkAsk checks what shows without the ODB and returns the node's id.

@@ -15,6 +15,7 @@ type Admission interface {
 	Commit(ctx context.Context, in joinapi.JoinCommit) (joinapi.JoinSalt, error)
 	// Join admits a host, or reports the state of its request. Denied counts as a guess.
 	Join(ctx context.Context, in joinapi.JoinAsk, addr string) (joinapi.JoinAnswer, error)
+	AnnounceLevel(ctx context.Context, in joinapi.JoinAsk)
 	// Token generates a join token for nodes or for a witness. It does not store it.
 	Token(witness bool) (id, hash, text string, err error)
 	// Witness admits a witness. Denied means that the secret is incorrect or the witness was removed.
@@ -27,8 +28,7 @@ type Admission interface {
 type Handlers struct {
 	Admission Admission
 	Access    *access.Manager // throttles guesses, and issues and checks join tokens
-	// RequireUpgraded fails while a member has an earlier release; see level.Gate.
-	RequireUpgraded func(ctx context.Context, usedBy string) error
+	Upgrading func() bool     // reports whether a member has an earlier release
 }
 
 // Routes returns the operations with their handlers.

@@ -48,6 +48,9 @@ func (h Handlers) join(c *endpoint.Call, req wire.Body[joinapi.JoinAsk]) (joinap
 	}
 	c.Caller.Account = "node " + odb.CleanName(in.Name)
 	if out.Bundle != nil {
+		if release.IsCurrent(c.Header) {
+			h.Admission.AnnounceLevel(c.Context(), in)
+		}
 		c.About("node", odb.CleanName(in.Name))
 		h.Access.NoteUse(c, in.Token)
 		c.Audit("node joined", "token", in.Token)
@@ -58,15 +61,8 @@ func (h Handlers) join(c *endpoint.Call, req wire.Body[joinapi.JoinAsk]) (joinap
 // checkRelease rejects a host with an earlier release once the upgrade is complete. It could not read the cluster's
 // data, and its edits would drop the fields that it lacks.
 func (h Handlers) checkRelease(c *endpoint.Call) error {
-	if release.IsCurrent(c.Header) {
+	if release.IsCurrent(c.Header) || h.Upgrading() {
 		return nil
-	}
-	err := h.RequireUpgraded(c.Context(), "the join")
-	if odb.KindOf(err) == odb.Invalid {
-		return nil
-	}
-	if err != nil {
-		return err
 	}
 	return endpoint.Reject(http.StatusConflict, api.CodeConflict, "the cluster runs a newer release than this host; install Signalbox %s on this host, and join again", release.Current.Version())
 }
