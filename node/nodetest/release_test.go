@@ -9,12 +9,14 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api/release"
+	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/joinapi"
@@ -132,7 +134,7 @@ func (c *releasedCluster) refusesToStart(members, command, dir string) {
 func (c *releasedCluster) cannotJoin(binary, want string) {
 	c.t.Helper()
 	for _, args := range [][]string{
-		{"join", c.Token(joinapi.CreateJoinToken{}), "--name", "late"},
+		{"join", c.Token(joinapi.CreateJoinToken{}), "--node", "late"},
 		{"witness", c.Token(joinapi.CreateJoinToken{Witness: true}), "--name", "late", "--listen", testkit.Address(c.t)},
 	} {
 		out, err := exec.CommandContext(c.t.Context(), binary, append(args, "--dir", c.t.TempDir())...).CombinedOutput()
@@ -220,6 +222,10 @@ func TestUpgradeIsRefusedBesideAnOlderRelease(t *testing.T) {
 	const second = "node box2 (1.0.0+3068.ge047736)"
 	older, current := testkit.BinaryOf(t, "e047736"), builder.Binary(t)
 	c := newReleasedCluster(t, older)
+	testkit.Eventually(t, "the first node has stored the version of the second", func() bool {
+		list, err := os.ReadFile(filepath.Join(c.first.Dir, datadir.Members))
+		return err == nil && strings.Count(string(list), "ge047736") == 2
+	})
 
 	c.cannotJoin(current, "install Signalbox "+release.Previous.Version())
 	c.refuses(second+", witness third", older, "upgrade", current, "--dir", c.first.Dir)
