@@ -13,6 +13,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path"
+	"strconv"
 	"testing"
 	"time"
 
@@ -20,6 +21,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/release"
 	"signalbox.internal/node/nodetest"
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
@@ -95,6 +97,7 @@ func (c caller) try(n *nodetest.Node, as signedIn, method, path string, in, out 
 	req, err := http.NewRequestWithContext(c.t.Context(), method, n.Control+api.Prefix+path, &body)
 	kittest.Check(c.t, err)
 	req.Header.Set("Content-Type", "application/json")
+	req.Header.Set(release.Header, strconv.Itoa(int(release.Current))) // a host cannot join without it
 	if as.cookie != nil {
 		req.AddCookie(as.cookie)
 	} else if as.Bearer != "" {
