@@ -2,8 +2,10 @@ package sqldb
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -34,13 +36,26 @@ func wantRows(t *testing.T, db *DB, when string, want journalRows) {
 	}
 }
 
+// planOf is [Plan], also for H2, which stands in for Oracle and which Plan cannot dial.
+func planOf(t *testing.T, cfg Config) (schema int, open []string, err error) {
+	t.Helper()
+	if !strings.HasPrefix(cfg.DSN, "oracle:") {
+		return Plan(t.Context(), cfg)
+	}
+	m, end := migratorAt(t, cfg.DSN)
+	j, err := readJournal(t.Context(), m.db, m.dialect)
+	mustDo(t, errors.Join(err, end()))
+	open, err = j.plan("H2", cfg.AsItIs != nil && cfg.AsItIs())
+	return j.schema, open, err
+}
+
 // openOnTrial opens a database that has all tables, and returns a function that ends the trial.
 func openOnTrial(t *testing.T, dsn string) (db *DB, confirm func()) {
 	t.Helper()
 	var confirmed atomic.Bool
 	cfg := testConfig(dsn)
 	cfg.AsItIs = func() bool { return !confirmed.Load() }
-	if _, open, err := Plan(t.Context(), cfg); err != nil || len(open) > 0 {
+	if _, open, err := planOf(t, cfg); err != nil || len(open) > 0 {
 		t.Errorf("a trial needs the migrations %q, %v", open, err)
 	}
 	db, err := Open(t.Context(), cfg)
@@ -59,7 +74,7 @@ func migratesReleasedSchemas(t *testing.T, fresh func(testing.TB) string) {
 		t.Run(fmt.Sprintf("%+v", rows), func(t *testing.T) {
 			dsn := fresh(t)
 			createAt(t, dsn, rows)
-			if schema, open, err := Plan(t.Context(), testConfig(dsn)); err != nil || schema != rows.schema || len(open) != pending {
+			if schema, open, err := planOf(t, testConfig(dsn)); err != nil || schema != rows.schema || len(open) != pending {
 				t.Errorf("the plan is %d, %q, %v; want %d steps", schema, open, err, pending)
 			}
 			db := openDSN(t, dsn)
