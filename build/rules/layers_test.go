@@ -29,7 +29,10 @@ var layers = []layer{
 	}},
 	{"user interface", []string{".", "app/...", "frontend/..."}},
 	{"platform", []string{"node/internal/platform/..."}},
-	{"connectors", []string{"node/internal/connector/...", "node/internal/payload/..."}},
+	{"connectors", []string{
+		"node/internal/connector/...", "node/internal/payload/...",
+		"node/internal/runtime/pipeline/convert", "node/internal/runtime/pipeline/reject", "node/internal/runtime/pipeline/value",
+	}},
 	{"peering", []string{"node/internal/peering/..."}},
 	{"storage", []string{"node/internal/storage/..."}},
 	{"telemetry", []string{"node/internal/telemetry/..."}},

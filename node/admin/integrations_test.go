@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/admin/client"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/integration/integrationadmin"
-	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"

@@ -18,7 +18,7 @@ import (
 	"signalbox.internal/node/internal/ops/alerts"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/pgp"
-	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/runtime/workflow"

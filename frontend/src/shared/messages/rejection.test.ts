@@ -5,7 +5,7 @@ import { failureText } from './cause'
 import { reasonPatterns } from '../integrations/reason'
 
 test('the patterns and the position are those of the node', () => {
-  const causes = readFileSync('../node/internal/runtime/ledger/cause.go', 'utf8').replaceAll('(?P<', '(?<')
+  const causes = readFileSync('../node/internal/runtime/pipeline/ledger/cause.go', 'utf8').replaceAll('(?P<', '(?<')
   for (const [, , rest] of reasonPatterns) expect(causes).toContain(`\`${rest.source}\``)
   const record = readFileSync('../node/internal/storage/deadletter/record.go', 'utf8')
   for (const format of ['"record %d, %s: %s"', '"%s, line %d, %s: %s"']) expect(record).toContain(format)

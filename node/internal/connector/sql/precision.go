@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"signalbox.internal/node/internal/payload/convert"
+	"signalbox.internal/node/internal/runtime/pipeline/convert"
 )
 
 // paramLimit is the precision of the column that stores a parameter of an integration's table target.

@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
-	"signalbox.internal/node/internal/runtime/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
 	"signalbox.internal/node/internal/runtime/sqlcatalog"
 	"signalbox.internal/odb"
 )

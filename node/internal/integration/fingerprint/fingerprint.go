@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/memory"
+	"signalbox.internal/node/internal/runtime/pipeline/memory"
 )
 
 // Targets describes the targets of a model that has the step changed. Its digests are stored, so a release must

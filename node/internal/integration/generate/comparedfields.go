@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
 )
 
 // The step changed compares a field as the later parts read it: by its type if they all convert it, untrimmed if any

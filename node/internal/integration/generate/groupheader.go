@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/columns"
 	"signalbox.internal/node/internal/runtime/engine/quickjs/syntax"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
 )
 
 // The header of a group is what later parts read outside $rows. The node rejects a group whose members disagree in it.

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
 	"signalbox.internal/odb/timezone"
 )
 

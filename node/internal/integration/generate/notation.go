@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/payload/convert"
 	filenotation "signalbox.internal/node/internal/payload/notation"
-	"signalbox.internal/node/internal/runtime/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/convert"
 )
 
 // fieldNotation returns the decimal mark or date pattern of a declared field, or "" if it is invalid. A field of

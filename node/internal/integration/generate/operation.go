@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
 )
 
 const maxArguments = 100

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
 )
 
 func perRecord(out *model.Output) bool { return out.Per == "record" || out.Format == "bytes" }

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
 )
 
 const unfinishedWriter = `{ kind: "request", start: () => { throw new Error("the target's settings are invalid"); } }`

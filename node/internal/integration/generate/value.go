@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/columns"
 	"signalbox.internal/node/internal/runtime/engine/quickjs/syntax"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
 	"signalbox.internal/node/library/dates"
 	"signalbox.internal/odb/textfile"
 )

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
 )
 
 const drivers = "postgres, mysql, sqlite"

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/payload/recordops"
-	"signalbox.internal/node/internal/runtime/memory"
+	"signalbox.internal/node/internal/runtime/pipeline/memory"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"

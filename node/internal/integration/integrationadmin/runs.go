@@ -3,7 +3,7 @@ package integrationadmin
 import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/health"
-	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
 )

@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/node/internal/integration/legacy"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/deploy"
-	"signalbox.internal/node/internal/runtime/memory"
+	"signalbox.internal/node/internal/runtime/pipeline/memory"
 	"signalbox.internal/odb"
 )
 

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/resumable"
-	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )

@@ -7,7 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/internal/platform/resumable"
-	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/odb"
 )
 

@@ -13,7 +13,7 @@ import (
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/platform/resumable"
-	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/integration/fingerprint"
-	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/wire/integrationapi"
 )
 

@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"time"
 
-	keystore "signalbox.internal/node/internal/runtime/memory"
+	keystore "signalbox.internal/node/internal/runtime/pipeline/memory"
 )
 
 // ConditionRememberedKeys is the condition of a service whose integration remembers many keys. Its value is a percentage

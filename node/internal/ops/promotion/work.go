@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/ops/project"
-	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/node/wire/promotionapi"

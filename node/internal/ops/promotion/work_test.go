@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/internal/ops/project"
-	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/wire/promotionapi"
 )

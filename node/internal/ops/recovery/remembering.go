@@ -7,7 +7,7 @@ import (
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/deploy"
-	"signalbox.internal/node/internal/runtime/memory"
+	"signalbox.internal/node/internal/runtime/pipeline/memory"
 	"signalbox.internal/odb"
 )
 

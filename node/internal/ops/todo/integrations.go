@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/platform/instant"
-	"signalbox.internal/node/internal/runtime/ledger"
+	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/wire/todoapi"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"signalbox.internal/node/internal/payload/convert"
+	"signalbox.internal/node/internal/runtime/pipeline/convert"
 )
 
 // comparedField is the SDK's ComparedField. Stored digests depend on every byte that it appends.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
-	"signalbox.internal/node/internal/payload/convert"
+	"signalbox.internal/node/internal/runtime/pipeline/convert"
 )
 
 // headerField is the SDK's HeaderField: a field that is read once per group, so its members must agree in it.

@@ -61,19 +61,19 @@ var (
 	// OriginalTokens lists digests of the refresh tokens of the cluster of which this one is a test copy.
 	OriginalTokens = cursor(Declaration{Name: "original-tokens", Owner: "platform/oauth", Restore: ReplacedInCopy})
 	// IntegrationActivity holds the recent runs and the counts of each integration.
-	IntegrationActivity = cursor(Declaration{Name: "integration/activity", Owner: "runtime/ledger"})
+	IntegrationActivity = cursor(Declaration{Name: "integration/activity", Owner: "runtime/pipeline/ledger"})
 	// IntegrationAges holds the age of the newest input of each integration that overwrites by key.
-	IntegrationAges = cursor(Declaration{Name: "integration/ages", Owner: "runtime/ledger"})
+	IntegrationAges = cursor(Declaration{Name: "integration/ages", Owner: "runtime/pipeline/ledger"})
 	// IntegrationInput holds a sample of each integration's changed input.
-	IntegrationInput = cursor(Declaration{Name: "integration/input", Owner: "runtime/ledger"})
+	IntegrationInput = cursor(Declaration{Name: "integration/input", Owner: "runtime/pipeline/ledger"})
 	// IntegrationMemory is the journal of the keys that an integration remembers, by the ID of its service.
-	IntegrationMemory = cursor(Declaration{Name: "integration/memory/*", Owner: "runtime/memory"})
+	IntegrationMemory = cursor(Declaration{Name: "integration/memory/*", Owner: "runtime/pipeline/memory"})
 	// IntegrationMirror holds the newest input and the open question of each integration that mirrors a table.
-	IntegrationMirror = cursor(Declaration{Name: "integration/mirror", Owner: "runtime/ledger"})
+	IntegrationMirror = cursor(Declaration{Name: "integration/mirror", Owner: "runtime/pipeline/ledger"})
 	// IntegrationProgress holds the progress of an integration's runs, by a digest of its name.
-	IntegrationProgress = cursor(Declaration{Name: "integration/progress/*", Owner: "runtime/ledger"})
+	IntegrationProgress = cursor(Declaration{Name: "integration/progress/*", Owner: "runtime/pipeline/ledger"})
 	// IntegrationWrites holds digests of the keys that an integration writes while it has unresolved input, by a digest of its name.
-	IntegrationWrites = cursor(Declaration{Name: "integration/writes/*", Owner: "runtime/ledger"})
+	IntegrationWrites = cursor(Declaration{Name: "integration/writes/*", Owner: "runtime/pipeline/ledger"})
 	// SecretHistory lists earlier values of secrets, so that they stay masked.
 	SecretHistory = cursor(Declaration{Name: "secret-history", Owner: "runtime/secrets"})
 	// PinnedSettings lists the fields in which a migration has stored a former default.
@@ -119,19 +119,19 @@ var (
 	// AccountsLease orders the changes of accounts.
 	AccountsLease = lease(Declaration{Name: "accounts", Owner: "platform/secondfactor"})
 	// ActivityLease orders the writers of [IntegrationActivity] and [IntegrationInput].
-	ActivityLease = lease(Declaration{Name: "lock/integration/activity", Owner: "runtime/ledger"})
+	ActivityLease = lease(Declaration{Name: "lock/integration/activity", Owner: "runtime/pipeline/ledger"})
 	// MirrorLease orders the writers of an entry of [IntegrationMirror], by a digest of its integration's name.
-	MirrorLease = lease(Declaration{Name: "lock/integration/removal/*", Owner: "runtime/ledger"})
+	MirrorLease = lease(Declaration{Name: "lock/integration/removal/*", Owner: "runtime/pipeline/ledger"})
 	// TurnLease is held by the node that runs an integration which overwrites by key, by a digest of its name.
-	TurnLease = lease(Declaration{Name: "lock/integration/mirror/*", Owner: "runtime/ledger"})
+	TurnLease = lease(Declaration{Name: "lock/integration/mirror/*", Owner: "runtime/pipeline/ledger"})
 	// PruneLease lets one node prune [IntegrationProgress] in each period.
-	PruneLease = lease(Declaration{Name: "lock/integration/prune", Owner: "runtime/ledger"})
+	PruneLease = lease(Declaration{Name: "lock/integration/prune", Owner: "runtime/pipeline/ledger"})
 	// RequestLease lets one of several identical requests continue a run, by the run's key.
-	RequestLease = lease(Declaration{Name: "lock/integration/request/*", Owner: "runtime/ledger"})
+	RequestLease = lease(Declaration{Name: "lock/integration/request/*", Owner: "runtime/pipeline/ledger"})
 	// ProgressLease supplies the fence for writing [IntegrationProgress], by a random ID. It excludes no other writer.
-	ProgressLease = lease(Declaration{Name: "lock/integration/*", Owner: "runtime/ledger"})
+	ProgressLease = lease(Declaration{Name: "lock/integration/*", Owner: "runtime/pipeline/ledger"})
 	// MemoryLease is held by the run that changes [IntegrationMemory], by the ID of its service.
-	MemoryLease = lease(Declaration{Name: "lock/integration/memory/*", Owner: "runtime/memory"})
+	MemoryLease = lease(Declaration{Name: "lock/integration/memory/*", Owner: "runtime/pipeline/memory"})
 	// SecretHistoryLease orders the writers of [SecretHistory].
 	SecretHistoryLease = lease(Declaration{Name: "secret-history", Owner: "runtime/secrets"})
 	// ServiceLease is a lock of service code, by its name.

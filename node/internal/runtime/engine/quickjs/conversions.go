@@ -7,7 +7,7 @@ import (
 
 	"modernc.org/quickjs"
 
-	"signalbox.internal/node/internal/payload/convert"
+	"signalbox.internal/node/internal/runtime/pipeline/convert"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
 )

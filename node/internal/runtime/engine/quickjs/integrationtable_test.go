@@ -8,8 +8,8 @@ import (
 	"github.com/tidwall/gjson"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/columns"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
 	"signalbox.internal/node/service"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
 )
 
 // caseBuilder generates the cases of TestRecordedConversions. It runs only with -update.

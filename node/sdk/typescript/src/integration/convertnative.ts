@@ -1,4 +1,4 @@
-/** Calls the node's conversions, comparisons and arithmetic, which are in the Go package payload/convert. */
+/** Calls the node's conversions, comparisons and arithmetic, which are in the Go package runtime/pipeline/convert. */
 import { shown } from "./confidential";
 import { excerpt, isStructure, textOf } from "./convertpaths";
 import { Invalid } from "./errors";

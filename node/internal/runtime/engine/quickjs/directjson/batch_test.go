@@ -12,7 +12,7 @@ import (
 	"modernc.org/quickjs"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/internal/payload/convert"
+	"signalbox.internal/node/internal/runtime/pipeline/convert"
 )
 
 // batchOracle compares the results of a batch with those of calling the function. It returns how many the batch has.

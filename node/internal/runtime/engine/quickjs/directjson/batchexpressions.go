@@ -8,8 +8,8 @@ import (
 
 	lib "modernc.org/libquickjs"
 
-	"signalbox.internal/node/internal/payload/convert"
 	"signalbox.internal/node/internal/runtime/engine/quickjs/formula"
+	"signalbox.internal/node/internal/runtime/pipeline/convert"
 )
 
 // pureMark is the property with which the SDK marks its functions that have no effect.

@@ -11,7 +11,7 @@ import (
 	lib "modernc.org/libquickjs"
 	"modernc.org/quickjs"
 
-	"signalbox.internal/node/internal/payload/convert"
+	"signalbox.internal/node/internal/runtime/pipeline/convert"
 )
 
 const (

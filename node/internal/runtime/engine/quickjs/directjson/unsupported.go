@@ -5,7 +5,7 @@ package directjson
 import (
 	"modernc.org/quickjs"
 
-	"signalbox.internal/node/internal/payload/convert"
+	"signalbox.internal/node/internal/runtime/pipeline/convert"
 )
 
 // Codec declines every conversion on this architecture.

@@ -18,7 +18,7 @@ import (
 
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/smallstate"
-	"signalbox.internal/node/internal/runtime/memory"
+	"signalbox.internal/node/internal/runtime/pipeline/memory"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/runtime/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
 )
 
 // The round trip in node/tests/integration covers the fields that have their column's type.

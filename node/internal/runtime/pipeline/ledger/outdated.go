@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/payload/recordops"
-	"signalbox.internal/node/internal/runtime/memory"
+	"signalbox.internal/node/internal/runtime/pipeline/memory"
 	"signalbox.internal/node/service"
 )
 

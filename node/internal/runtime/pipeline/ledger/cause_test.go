@@ -49,7 +49,7 @@ func TestCausesMatchTheSDK(t *testing.T) {
 		}
 		path := "../../../sdk/typescript/src/integration/" + tc.file + ".ts"
 		if strings.HasSuffix(tc.file, ".go") {
-			path = "../../payload/convert/" + tc.file
+			path = "../../runtime/pipeline/convert/" + tc.file
 		}
 		source, err := os.ReadFile(path)
 		if err != nil || !strings.Contains(string(source), tc.wording) {

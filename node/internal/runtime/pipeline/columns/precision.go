@@ -1,6 +1,6 @@
 package columns
 
-import "signalbox.internal/node/internal/payload/convert"
+import "signalbox.internal/node/internal/runtime/pipeline/convert"
 
 // PrecisionOf returns what a column type stores of a value, and false unless that is a number or a time.
 func PrecisionOf(driver, declared string) (convert.Precision, bool) {

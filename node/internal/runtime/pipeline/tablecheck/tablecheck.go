@@ -11,8 +11,8 @@ import (
 	"sync"
 	"time"
 
-	"signalbox.internal/node/internal/payload/convert"
-	"signalbox.internal/node/internal/runtime/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/convert"
 	"signalbox.internal/node/internal/runtime/sqlcatalog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"

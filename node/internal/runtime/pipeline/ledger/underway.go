@@ -6,7 +6,7 @@ import (
 	"strconv"
 	"time"
 
-	"signalbox.internal/node/internal/runtime/memory"
+	"signalbox.internal/node/internal/runtime/pipeline/memory"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )

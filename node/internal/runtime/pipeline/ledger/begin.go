@@ -10,9 +10,9 @@ import (
 
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/runtime/background"
-	"signalbox.internal/node/internal/runtime/memory"
 	"signalbox.internal/node/internal/runtime/outcomes"
-	"signalbox.internal/node/internal/runtime/tablecheck"
+	"signalbox.internal/node/internal/runtime/pipeline/memory"
+	"signalbox.internal/node/internal/runtime/pipeline/tablecheck"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/library/effect"
