@@ -1,0 +1,108 @@
+package pipeline
+
+import (
+	"errors"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/runtime/pipeline/reject"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
+	"signalbox.internal/node/service"
+)
+
+// HiddenNote replaces the details of an error if the message settings hide content. No value is shown then, because any
+// can be derived from a redacted field.
+const HiddenNote = "the message settings hide the details"
+
+var (
+	refused     = reject.Reason{Code: "refused", Text: "{reason}"}
+	blobInValue = reject.Reason{
+		Code: "contains_file",
+		Text: "the record contains a file, whose bytes would not be written; map single fields, or use the format bytes",
+	}
+	unreadableLine = regexp.MustCompile(`^cannot read the input: line \d+`)
+)
+
+// Failure returns the error of an operation, or nil for any other error. With codes, it must have one of them.
+func Failure(err error, codes ...string) *service.Error {
+	e, ok := errors.AsType[*service.Error](err)
+	if !ok || reject.Is(err) || len(codes) > 0 && !slices.Contains(codes, e.Code) {
+		return nil
+	}
+	return e
+}
+
+// Details returns the details of an operation's error, or an empty object.
+func Details(err error) *value.Object {
+	e := Failure(err)
+	if e == nil {
+		return nil
+	}
+	return value.AsObject(value.From(e.Details))
+}
+
+// Shown returns a text from a record or a response as it may appear in an error that is no rejection.
+func (c *Call) Shown(text string) string { return reject.Show(reject.Content(text), c.Confidential) }
+
+// Sentence returns the text of any error, as the message settings permit it.
+func (c *Call) Sentence(err error) string {
+	if e := reject.As(err); e != nil {
+		return e.Sentence(c.Confidential)
+	}
+	if e := Failure(err); e != nil {
+		return e.Message
+	}
+	return err.Error()
+}
+
+// Conceal replaces the message of an error from a parser or a library function, if the message settings require that.
+// The node does the same for the errors of connections.
+func (c *Call) Conceal(err error) error {
+	e := Failure(err)
+	if !c.Confidential || e == nil {
+		return err
+	}
+	concealed := *e
+	switch {
+	case e.Code == service.CodeInvalid:
+		concealed.Message = "cannot read the input; " + HiddenNote
+		if start := unreadableLine.FindString(e.Message); start != "" {
+			concealed.Message = start + "; " + HiddenNote
+		}
+	case strings.Contains(e.Code, "."):
+		concealed.Message = e.Code + "; " + HiddenNote
+	}
+	return &concealed
+}
+
+// Rejecting turns the error of an operation into a rejection if the record has caused it. It returns any other as it is.
+func (c *Call) Rejecting(err error, isCausedByRecord func(*service.Error) bool) error {
+	if e := Failure(err); e == nil || !isCausedByRecord(e) {
+		return err
+	}
+	return refused.New("reason", c.Sentence(c.Conceal(err)))
+}
+
+// Unsendable reports whether a connection cannot send the values, or they exceed its size limit.
+func Unsendable(e *service.Error) bool {
+	return e.Code == service.CodeArguments || e.Status == http.StatusRequestEntityTooLarge
+}
+
+// Failing is for the error of work for a whole run. That has no record to reject, so a rejection fails the run
+// without a retry.
+func (c *Call) Failing(err error) error {
+	if !reject.Is(err) {
+		return err
+	}
+	return &service.Error{Code: service.CodeOutgoing, Status: http.StatusUnprocessableEntity, Message: c.Sentence(err)}
+}
+
+// CheckNoBlob rejects a value whose JSON would have a blob's handle instead of its bytes.
+func CheckNoBlob(v any) error {
+	if value.HasBlob(v) {
+		return blobInValue.New()
+	}
+	return nil
+}

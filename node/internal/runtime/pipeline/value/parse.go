@@ -1,0 +1,219 @@
+package value
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf16"
+	"unicode/utf8"
+
+	"github.com/tidwall/gjson"
+
+	"signalbox.internal/node/library/ordered"
+)
+
+// maxShapes bounds what a parser retains for input whose objects all differ.
+const maxShapes = 1000
+
+// maxDepth leaves room for the envelopes around a record of the greatest depth.
+const maxDepth = 2 * ordered.MaxDepth
+
+// Parse is JavaScript's JSON.parse, except that long numbers retain their digits. Its errors are those of
+// [ordered.Decode].
+func Parse(data []byte) (any, error) { return new(Parser).Parse(string(data)) }
+
+// Parser reads JSON. The objects of all its results share their shapes, and their texts share the input's memory. The
+// zero value is ready for use.
+type Parser struct {
+	text   string
+	at     int
+	keys   []string // a stack, with those of the objects that are being read
+	values []any
+	shapes Shapes
+}
+
+// Parse is like the function [Parse].
+func (p *Parser) Parse(text string) (any, error) {
+	isDeep := len(text) > maxDepth && strings.Count(text, "[")+strings.Count(text, "{") > maxDepth && ordered.CheckDepth([]byte(text), maxDepth) != nil
+	if isDeep || !gjson.Valid(text) {
+		_, err := ordered.Decode([]byte(text))
+		return nil, err
+	}
+	return p.ParseValid(text), nil
+}
+
+// ParseValid reads JSON that is known to be valid and of limited depth.
+func (p *Parser) ParseValid(text string) any {
+	p.text, p.at = text, 0
+	return p.value()
+}
+
+// next skips white space and separators, and returns the next byte.
+func (p *Parser) next() byte {
+	for {
+		if b := p.text[p.at]; b > ' ' && b != ',' && b != ':' {
+			return b
+		}
+		p.at++
+	}
+}
+
+func (p *Parser) value() any {
+	switch p.next() {
+	case '"':
+		return p.string()
+	case '{':
+		return p.object()
+	case '[':
+		return p.list()
+	case 't':
+		p.at += len("true")
+		return true
+	case 'f':
+		p.at += len("false")
+		return false
+	case 'n':
+		p.at += len("null")
+		return Null
+	}
+	start := p.at
+	for p.at < len(p.text) && isNumberPart(p.text[p.at]) {
+		p.at++
+	}
+	return NumberOf(p.text[start:p.at])
+}
+
+func isNumberPart(b byte) bool {
+	return b-'0' <= 9 || b == '.' || b == '-' || b == '+' || b|0x20 == 'e'
+}
+
+func (p *Parser) object() *Object {
+	firstKey, firstValue := len(p.keys), len(p.values)
+	for p.at++; p.next() != '}'; {
+		p.keys = append(p.keys, p.string())
+		v := p.value()
+		p.values = append(p.values, v)
+	}
+	p.at++
+	shape := p.shapes.Of(p.keys[firstKey:])
+	p.keys = p.keys[:firstKey]
+	return shape.New(p.pop(firstValue))
+}
+
+func (p *Parser) list() []any {
+	first := len(p.values)
+	for p.at++; p.next() != ']'; {
+		v := p.value()
+		p.values = append(p.values, v)
+	}
+	p.at++
+	return p.pop(first)
+}
+
+func (p *Parser) pop(first int) []any {
+	values := make([]any, len(p.values)-first)
+	copy(values, p.values[first:])
+	p.values = p.values[:first]
+	return values
+}
+
+func (p *Parser) string() string {
+	start, isPlain := p.at+1, true
+	for p.at++; p.text[p.at] != '"'; p.at++ {
+		if b := p.text[p.at]; !verbatim[b] {
+			isPlain = false
+			if b == '\\' {
+				p.at++
+			}
+		}
+	}
+	p.at++
+	if isPlain {
+		return p.text[start : p.at-1]
+	}
+	return unescape(p.text[start : p.at-1])
+}
+
+func unescape(raw string) string {
+	if !utf8.ValidString(raw) {
+		raw = string([]rune(raw))
+	}
+	if !strings.Contains(raw, `\`) {
+		return raw
+	}
+	out := make([]byte, 0, len(raw))
+	for {
+		literal, rest, found := strings.Cut(raw, `\`)
+		if out = append(out, literal...); !found {
+			return string(out)
+		}
+		var r rune
+		r, raw = cutEscape(rest)
+		out = AppendRune(out, r)
+	}
+}
+
+// cutEscape reads what follows a backslash.
+func cutEscape(text string) (r rune, rest string) {
+	if i := strings.IndexByte("bfnrt", text[0]); i >= 0 {
+		return rune("\b\f\n\r\t"[i]), text[1:]
+	}
+	if text[0] != 'u' {
+		return rune(text[0]), text[1:]
+	}
+	r, rest = hexUnit(text[1:5]), text[5:]
+	if strings.HasPrefix(rest, `\u`) {
+		if pair := utf16.DecodeRune(r, hexUnit(rest[2:6])); pair != utf8.RuneError {
+			return pair, rest[6:]
+		}
+	}
+	return r, rest
+}
+
+func hexUnit(digits string) rune {
+	unit, _ := strconv.ParseUint(digits, 16, 16) //nolint:errcheck // the JSON is valid
+	return rune(unit)
+}
+
+// Shapes lets objects with equal keys share their shape. The zero value is ready for use.
+type Shapes struct {
+	recent [8]knownShape // by the number of keys
+	all    map[string]knownShape
+	id     []byte
+}
+
+type knownShape struct {
+	keys  []string
+	shape *Shape
+}
+
+// Of is like [NewShape], but retains neither the slice nor its texts.
+func (s *Shapes) Of(keys []string) *Shape {
+	recent := &s.recent[len(keys)%len(s.recent)]
+	if recent.shape != nil && slices.Equal(recent.keys, keys) {
+		return recent.shape
+	}
+	s.id = s.id[:0]
+	for _, key := range keys {
+		s.id = append(append(s.id, key...), 0xff)
+	}
+	known, ok := s.all[string(s.id)]
+	if !ok || !slices.Equal(known.keys, keys) {
+		known = s.add(keys)
+	}
+	*recent = known
+	return known.shape
+}
+
+func (s *Shapes) add(keys []string) knownShape {
+	if s.all == nil || len(s.all) == maxShapes {
+		s.all = map[string]knownShape{}
+	}
+	id, own := string(s.id), make([]string, len(keys))
+	rest := id
+	for i, key := range keys {
+		own[i], rest = rest[:len(key)], rest[len(key)+1:]
+	}
+	s.all[id] = knownShape{own, NewShape(own...)}
+	return s.all[id]
+}

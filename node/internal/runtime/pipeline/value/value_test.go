@@ -1,0 +1,56 @@
+package value_test
+
+import (
+	"testing"
+
+	"signalbox.internal/node/internal/runtime/pipeline/value"
+)
+
+func TestJSONIsThatOfJavaScript(t *testing.T) {
+	for text, want := range map[string]string{
+		`{"b":1,"2":2,"a":3,"1":4,"b":5,"01":6}`:             `{"1":4,"2":2,"b":5,"a":3,"01":6}`,
+		` [6.30, 1E3, -0, 0.0000001, 1e21, 100, -0.5, 10.0]`: `[6.3,1000,0,1e-7,1e+21,100,-0.5,10]`,
+		`[12345678901234567890,0.12345678901234567890]`:      `[12345678901234567890,0.12345678901234567890]`,
+		`"\u00e4\ud83d\ude00\ud83d \/\b\t\n\f\r\u0001\"\\"`:  `"ä😀\ud83d /\b\t\n\f\r\u0001\"\\"`,
+		`{"a":null,"b":[true,false,{}],"c":[]}`:              `{"a":null,"b":[true,false,{}],"c":[]}`,
+	} {
+		v, err := value.Parse([]byte(text))
+		if got := value.JSON(v); err != nil || got != want {
+			t.Errorf("%s gives %s, %v; want %s", text, got, err, want)
+		}
+	}
+}
+
+func TestStructsHoldValues(t *testing.T) {
+	type holder struct {
+		Absent, Null, Text any `json:",omitzero"`
+		Rows               []any
+		Object             *value.Object `json:",omitzero"`
+	}
+	const text = `{"Null":null,"Text":"a","Rows":[{"b":"\ud83d","a":12345678901234567890},null,1.5],"Object":{"z":null,"y":1}}`
+	var h holder
+	if err := value.Unmarshal([]byte(text), &h); err != nil {
+		t.Fatal(err)
+	}
+	if h.Absent != nil || h.Null != value.Null || h.Rows[1] != value.Null || h.Rows[2] != value.Number("1.5") {
+		t.Errorf("got %#v", h)
+	}
+	if got, err := value.Marshal(h); err != nil || string(got) != text {
+		t.Errorf("got %s, %v", got, err)
+	}
+}
+
+func FuzzParse(f *testing.F) {
+	f.Add(`{"a":[1.50,"\ud800x",null],"0":{"a":true}}`)
+	f.Fuzz(func(t *testing.T, text string) {
+		v, err := value.Parse([]byte(text))
+		if err != nil {
+			return
+		}
+		written := value.JSON(v)
+		again, err := value.Parse([]byte(written))
+		if got := value.JSON(again); err != nil || got != written {
+			t.Errorf("%s is written as %s, and then as %s, %v", text, written, got, err)
+		}
+	})
+}
