@@ -1,0 +1,40 @@
+// Package lookup adds a matching row of a table, a query or an API to each record. [New] takes the name of the field
+// and [Options], and returns the [pipeline.Step].
+package lookup
+
+import (
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/response"
+	"signalbox.internal/node/internal/runtime/pipeline/source/notation"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
+)
+
+// The values of [Options.OnMissing] and [Options.OnSeveral]. The default of both is Reject.
+const (
+	Reject = "reject"
+	Skip   = "skip"  // only if the match is missing
+	Empty  = "empty" // likewise
+	First  = "first" // only for several matches
+)
+
+// Options are the settings of a lookup, with one of Table, Query and Request.
+type Options struct {
+	Table   *Table               `json:"table,omitzero"`
+	Query   *pipeline.Statement  `json:"query,omitzero"`
+	Request *response.GetOptions `json:"request,omitzero"`
+	// Params returns the parameters. For a table, they are the values to match, by column name.
+	Params pipeline.ItemFunc[*value.Object] `json:"-"`
+	// Fields lists those that are used, or is nil for all. Except in a preview, the others are dropped to save memory.
+	Fields    []string      `json:"fields,omitzero"`
+	OnMissing string        `json:"onMissing,omitzero"`
+	OnSeveral string        `json:"onSeveral,omitzero"`
+	Each      pipeline.Path `json:"each,omitzero"`
+	// Notations are the fields of the row that are read in a notation of their own.
+	Notations []notation.Column `json:"notations,omitzero"`
+}
+
+// Table is the table of a lookup. Without Columns, all are read.
+type Table struct {
+	pipeline.TableName
+	Columns []string `json:"columns,omitzero"`
+}
