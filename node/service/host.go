@@ -22,7 +22,10 @@ type Operation func(ctx context.Context, c *Call, args json.RawMessage) (any, er
 
 // Host is the table of operations that services may use. It is complete when
 // the node starts and never changes.
-type Host struct{ ops map[string]Operation }
+type Host struct {
+	ops        map[string]Operation
+	extensions []any
+}
 
 // NewHost joins groups of operations; two of one name are an error. The
 // operations of node/library and those of the invoker are always there.
@@ -47,13 +50,29 @@ func NewHost(groups ...map[string]Operation) (*Host, error) {
 
 // Restricted returns a host whose operations fail with the error that deny returns for their name, if any.
 func (h *Host) Restricted(deny func(name string) error) *Host {
-	out := &Host{ops: maps.Clone(h.ops)}
+	out := &Host{ops: maps.Clone(h.ops), extensions: h.extensions}
 	for name := range h.ops {
 		if err := deny(name); err != nil {
 			out.ops[name] = func(context.Context, *Call, json.RawMessage) (any, error) { return nil, err }
 		}
 	}
 	return out
+}
+
+// With returns a host that also has an extension: a typed facility for code that is compiled into the node. As with
+// operations, the host of a trial has its own or none. See [Call.Extension].
+func (h *Host) With(extension any) *Host {
+	return &Host{ops: h.ops, extensions: append([]any{extension}, h.extensions...)}
+}
+
+// Extension returns the extension of type T that was last added to the call's host.
+func (c *Call) Extension[T any]() (found T, ok bool) {
+	for _, extension := range c.inv.host.extensions {
+		if found, ok = extension.(T); ok {
+			break
+		}
+	}
+	return found, ok
 }
 
 // Names returns the names of all operations, sorted.

@@ -102,10 +102,6 @@ func (h *TestHost) Run(ctx context.Context, op string, args []byte) ([]byte, err
 		return h.sqlite(ctx, args)
 	case "test.clock":
 		return h.setClock(args)
-	case "integration.begin": // a test stores no progress
-		return []byte(`{"run":"test","time":"2027-03-01T12:00:00Z"}`), nil
-	case "integration.commit", "integration.checkTable", "integration.mirror", "integration.isTruncated", "integration.hasUnknownMail":
-		return []byte("null"), nil
 	}
 	return h.compute(ctx, op, args)
 }
