@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
@@ -46,6 +47,19 @@ type Result struct {
 	Definitions []Definition // none if the source's settings are invalid
 	Queues      []Definition // the channels of the targets' queues, in the order of the targets
 	Problems    []model.Problem
+
+	Description string    // of the model, for [Load]
+	Expressions int       // the number of functions that need a script
+	Services    []Service // the main one, followed by those of the queues
+	Module      string    // the TypeScript that stands for an import of [model.File]
+}
+
+// Service is a service of [MainFile].
+type Service struct {
+	Name, Doc, Timeout string
+	Queue              int  // the index of the queue that it delivers, or -1 if it runs the integration
+	OmitsTCPResult     bool // it returns nothing for a TCP message, because a result would replace the acknowledgement
+	Uses               []service.Use
 }
 
 // Definition is the channel or job of an integration.
