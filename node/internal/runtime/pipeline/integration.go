@@ -4,10 +4,12 @@ package pipeline
 
 import (
 	"iter"
+	"time"
 
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
+	"signalbox.internal/node/library/sqleffect"
 )
 
 // Limits of a batch. It ends at whichever it reaches first, but has at least one record.
@@ -67,6 +69,10 @@ type Key struct {
 type Statement struct {
 	Connection string `json:"connection"`
 	SQL        string `json:"sql"`
+
+	// Effect is what package catalog has last found for the statement of a lookup.
+	Effect   sqleffect.Effect `json:"-"`
+	JudgedAt time.Time        `json:"-"`
 }
 
 // Batches yields batches. It ends after an error.
