@@ -20,6 +20,8 @@ type Environment struct {
 	Host  Host
 	Blobs *service.Blobs
 	Store store.Store
+	// TempDir holds the string tables of large workbooks. If it is empty, the directory of the system does.
+	TempDir string
 
 	RawInput []byte        // the JSON of the call's input
 	IsJob    bool          // the scheduler has called

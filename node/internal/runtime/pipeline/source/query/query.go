@@ -29,7 +29,7 @@ func New(options Options) pipeline.Source {
 			}
 		}
 		rows := run.Executor(options.Connection).Select(options.SQL, params, pipeline.SelectOptions{Numbers: options.Numbers})
-		return prefetch.Prefetch(run, rows, options.Notations)
+		return prefetch.Read(run, rows, options.Notations)
 	}
 	return pipeline.Source{Read: read, Query: &pipeline.Statement{Connection: options.Connection, SQL: options.SQL}}
 }
