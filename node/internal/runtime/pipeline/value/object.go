@@ -115,14 +115,17 @@ func (s *Shape) Labels() (labels []string, sorted []int) {
 // New returns an object with a value for each key that was given to [NewShape]. It retains the slice.
 func (s *Shape) New(values []any) *Object {
 	if s.places == nil {
-		return &Object{s, values}
+		return &Object{shape: s, values: values}
 	}
 	placed := make([]any, len(s.keys))
 	for i, v := range values {
 		placed[s.places[i]] = v
 	}
-	return &Object{s, placed}
+	return &Object{shape: s, values: placed}
 }
+
+// InOrder is like [Shape.New] for a value for each of [Shape.Keys].
+func (s *Shape) InOrder(values []any) *Object { return &Object{shape: s, values: values} }
 
 func (s *Shape) with(key string) *Shape {
 	if known := s.extended.Load(); known != nil && known.key == key {
@@ -138,6 +141,7 @@ func (s *Shape) with(key string) *Shape {
 type Object struct {
 	shape  *Shape
 	values []any
+	hidden any // see Attach
 }
 
 // Of returns an object for alternating keys and values. The values pass through [From].
@@ -199,19 +203,34 @@ func (o *Object) All() iter.Seq2[string, any] {
 	}
 }
 
+// Attach returns a copy with an attachment, which JSON omits. [Object.With] and [Object.Merge] retain it.
+func (o *Object) Attach(attachment any) *Object { return &Object{o.Shape(), o.Values(), attachment} }
+
+// Attachment returns what was passed to [Object.Attach], or nil.
+func (o *Object) Attachment() any {
+	if o == nil {
+		return nil
+	}
+	return o.hidden
+}
+
 // With returns a copy in which a key has a value.
 func (o *Object) With(key string, v any) *Object {
 	values := append(make([]any, 0, o.Len()+1), o.Values()...)
 	if i := o.Shape().Index(key); i >= 0 {
 		values[i] = v
-		return &Object{o.shape, values}
+		return &Object{o.shape, values, o.hidden}
 	}
-	return o.Shape().with(key).New(append(values, v))
+	extended := o.Shape().with(key).New(append(values, v))
+	extended.hidden = o.Attachment()
+	return extended
 }
 
 // Merge returns a copy that also has the keys of other, whose values prevail.
 func (o *Object) Merge(other *Object) *Object {
-	return NewShape(slices.Concat(o.Keys(), other.Keys())...).New(slices.Concat(o.Values(), other.Values()))
+	merged := NewShape(slices.Concat(o.Keys(), other.Keys())...).New(slices.Concat(o.Values(), other.Values()))
+	merged.hidden = cmp.Or(other.Attachment(), o.Attachment())
+	return merged
 }
 
 // Filter returns a copy with the keys for which keep is true.
@@ -236,7 +255,7 @@ func (o *Object) MarshalJSON() ([]byte, error) { return Append(nil, o), nil }
 // UnmarshalJSON implements json.Unmarshaler. A value that is no object gives an empty one.
 func (o *Object) UnmarshalJSON(data []byte) error {
 	v, err := Parse(data)
-	*o = Object{AsObject(v).Shape(), AsObject(v).Values()}
+	*o = Object{shape: AsObject(v).Shape(), values: AsObject(v).Values()}
 	return err
 }
 

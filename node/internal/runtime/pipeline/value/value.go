@@ -132,6 +132,16 @@ func AsList(v any) []any {
 	return list
 }
 
+// Same is JavaScript's ===, so a list or an object equals only itself.
+func Same(a, b any) bool {
+	list, isList := a.([]any)
+	if !isList {
+		return a == b
+	}
+	other, isList := b.([]any)
+	return isList && len(list) == len(other) && (len(list) == 0 || &list[0] == &other[0])
+}
+
 // IsTruthy is JavaScript's Boolean.
 func IsTruthy(v any) bool {
 	switch v := v.(type) {

@@ -1,0 +1,26 @@
+// Package compute is the step that adds a field to the record, or to each element of one of its lists.
+package compute
+
+import (
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/field"
+)
+
+// Options are the settings of the step.
+type Options struct {
+	Name  string                 `json:"name"` // of the field, such as $total
+	Value pipeline.ItemFunc[any] `json:"-"`
+	Each  pipeline.Path          `json:"each"` // the list whose elements get the field; see [field.AddField]
+}
+
+// New returns the step.
+func New(options Options) pipeline.Step {
+	start := func(run *pipeline.Run, _ pipeline.LookupLog) (*pipeline.Transform, error) {
+		return &pipeline.Transform{Apply: func(record any, meta *pipeline.Meta) (any, error) {
+			return field.AddField(record, options.Each, options.Name, func(item any) (any, error) {
+				return options.Value(run, record, meta, item)
+			})
+		}}, nil
+	}
+	return pipeline.Step{Start: start, Replay: pipeline.Computes}
+}
