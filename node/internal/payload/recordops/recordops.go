@@ -112,7 +112,6 @@ func Operations(tempDir string) map[string]service.Operation {
 		"records.collected":     operation(sessions, (*session).collected),
 		"records.fold":          fold,
 		"records.effect":        judgeStatement,
-		"records.judge":         judge,
 	}
 }
 

@@ -112,7 +112,7 @@ func simulated(name string) interceptor {
 		return claiming(`{"id":1,"fence":1}`)
 	case "lock.held", "lock.release":
 		return returning("true")
-	case "integration.throttled", "integration.loginRejected":
+	case "outgoing.throttled", "outgoing.loginRejected":
 		return skipping(rehearsalapi.ReasonReadFailed)
 	case "workflow.start", "workflow.read":
 		return skipping(rehearsalapi.ReasonWorkflow)

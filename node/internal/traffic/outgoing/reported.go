@@ -21,7 +21,7 @@ func (m *Manager) opThrottled(ctx context.Context, call *service.Call, args json
 		connector.On
 		RetryAfter int32 `json:"retry_after_ms"`
 	}
-	if err := service.DecodeArgs("integration.throttled", args, &in); err != nil {
+	if err := service.DecodeArgs("outgoing.throttled", args, &in); err != nil {
 		return nil, err
 	}
 	ctx, done := m.bind(m.limits.Pace(ctx, in.Connection, call))
@@ -39,7 +39,7 @@ func (m *Manager) opLoginRejected(ctx context.Context, _ *service.Call, args jso
 		connector.On
 		Renew bool `json:"renew"`
 	}
-	if err := service.DecodeArgs("integration.loginRejected", args, &in); err != nil {
+	if err := service.DecodeArgs("outgoing.loginRejected", args, &in); err != nil {
 		return nil, err
 	}
 	c, err := m.acquire(in.Connection, []string{"http"})

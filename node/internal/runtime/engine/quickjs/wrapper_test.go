@@ -56,7 +56,7 @@ func TestWrappers(t *testing.T) {
 
 // outgoingOperations are what services can do with connections.
 func outgoingOperations() []string {
-	ops := []string{"outgoing.ping", "outgoing.describe", "integration.throttled", "integration.loginRejected"}
+	ops := []string{"outgoing.ping", "outgoing.describe", "outgoing.throttled", "outgoing.loginRejected"}
 	for _, c := range all.Connectors(all.Config{}) {
 		ops = slices.AppendSeq(ops, maps.Keys(c.Operations()))
 	}
