@@ -174,6 +174,8 @@ type Changed struct {
 	// Read returns the values of the key, followed by the compared values or by the whole record.
 	Read     Func[[]any]
 	UsesMeta bool // Read has more parameters than the record
+
+	Prepared any // what package changed has derived from these settings, for later runs
 }
 
 // Group has the settings of the step that combines the records with equal keys.

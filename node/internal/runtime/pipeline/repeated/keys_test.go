@@ -1,23 +1,29 @@
-package recordops
+package repeated
 
 import (
 	"fmt"
 	"testing"
 
-	"github.com/tidwall/gjson"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
+// listOf parses the elements of a JSON array.
+func listOf(elements string) []any {
+	return value.AsList(new(value.Parser).ParseValid("[" + elements + "]"))
+}
+
 func TestRepeatedKeys(t *testing.T) {
-	s := &session{}
+	s := &seenKeys{}
 	for _, c := range []struct{ scope, rows, want string }{
 		{"0", `{"a":1,"b":2,"v":1},{"a":1,"b":2,"v":1},{"a":12,"b":"","v":2},{"a":1,"b":2,"v":2}`, "[3]"},
 		{"0", `{"a":1,"b":2,"v":2},{"a":12,"b":"","v":3}`, "[1]"},
 		{"1", `{"a":1,"b":2,"v":9}`, "[]"},
 		{"2", `{"v":{"a":"}"},"\u0061":[1],"b":"\""},{"v":{"a":"]"},"\u0061":[2],"b":"\""},{"v":0,"\u0061":[1],"b":"\""}`, "[2]"},
 	} {
-		got, err := s.compareKeys(gjson.Parse(`{"scope":"` + c.scope + `","key":["a","b"],"rows":[` + c.rows + `]}`))
-		if err != nil || fmt.Sprint(got) != "{"+c.want+" []}" {
-			t.Errorf("%s: got %v, %v; want %s", c.rows, got, err, c.want)
+		got := s.compare(c.scope, []string{"a", "b"}, results{rows: listOf(c.rows)}, nil)
+		if fmt.Sprint(got) != "{"+c.want+" []}" {
+			t.Errorf("%s: got %v; want %s", c.rows, got, c.want)
 		}
 	}
 }
@@ -30,15 +36,15 @@ func TestCollidingKeys(t *testing.T) {
 		`1,"1",{"@unit":"x","#text":"1"}`: "{[1 2] []}",
 		`["1","x"],[1,"x"],["1","x "]`:    "{[1] [2]}",
 	} {
-		got, err := new(session).compareKeys(gjson.Parse(`{"scope":"0","key":["a"],"rows":[` + rows + `],"sources":[` + sources + `]}`))
-		if err != nil || fmt.Sprint(got) != want {
-			t.Errorf("%s: got %v, %v; want %s", sources, got, err, want)
+		got := new(seenKeys).compare("0", []string{"a"}, results{listOf(rows), listOf(sources)}, nil)
+		if fmt.Sprint(got) != want {
+			t.Errorf("%s: got %v; want %s", sources, got, want)
 		}
 	}
 }
 
 func TestCollationAppliesToItsColumn(t *testing.T) {
-	const collation = `{"columns":["a","b"],"equal":[[],[["US","us"],["Ü","ü"],["ü","u"],["ß","ss"]]]}`
+	collation := &pipeline.KeyCollation{Columns: []string{"a", "b"}, Equal: [][][2]string{{}, {{"US", "us"}, {"Ü", "ü"}, {"ü", "u"}, {"ß", "ss"}}}}
 	for rows, want := range map[string]string{
 		`{"a":1,"b":"u"},{"b":"Ü","a":1}`:       "{[] [1]}",
 		`{"a":1,"b":"SS"},{"a":1,"b":"ß"}`:      "{[] [1]}",
@@ -46,9 +52,9 @@ func TestCollationAppliesToItsColumn(t *testing.T) {
 		`{"a":1,"b":"a"},{"a":1,"b":"ä"}`:       "{[] []}",
 		`{"a":1,"b":"ü"},{"a":1,"b":"ü","v":2}`: "{[1] []}",
 	} {
-		got, err := new(session).compareKeys(gjson.Parse(`{"scope":"0","collation":` + collation + `,"rows":[` + rows + `]}`))
-		if err != nil || fmt.Sprint(got) != want {
-			t.Errorf("%s: got %v, %v; want %s", rows, got, err, want)
+		got := new(seenKeys).compare("0", nil, results{rows: listOf(rows)}, collation)
+		if fmt.Sprint(got) != want {
+			t.Errorf("%s: got %v; want %s", rows, got, want)
 		}
 	}
 }

@@ -1,11 +1,11 @@
-package recordops
+package changed
 
 import (
 	"bytes"
-	"fmt"
 	"testing"
 
-	"github.com/tidwall/gjson"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 func TestComparedFields(t *testing.T) {
@@ -45,14 +45,27 @@ func TestComparedFields(t *testing.T) {
 		"listed null":         {listed, `null,{}`, `null,{"a":null}`, false},
 		"input of a field":    {derived, `{"a":""}`, `{"a":null}`, false},
 	} {
-		args := fmt.Sprintf(`{"fields":%q,"keys":1,"rows":[["k",%s],["k",%s]]}`, `[["k"],`+c.fields+`]`, c.a, c.b)
-		result, err := new(session).digest(gjson.Parse(args))
-		out, ok := result.(digested)
-		if err != nil || !ok {
-			t.Fatalf("%s: %v", name, err)
-		}
+		out := digestOf(t, `[["k"],`+c.fields+`]`, `[["k",`+c.a+`],["k",`+c.b+`]]`)
 		if equal := bytes.Equal(out.Digests[:2*digestSize], out.Digests[2*digestSize:]); equal != c.equal {
 			t.Errorf("%s: equal is %t; want %t", name, equal, c.equal)
 		}
 	}
+}
+
+// digestOf returns the digests of rows in JSON, whose key is their first value.
+func digestOf(t *testing.T, fields, rows string) Digested {
+	t.Helper()
+	parsed, err := value.Parse([]byte(rows))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var lists [][]any
+	for _, row := range value.AsList(parsed) {
+		lists = append(lists, value.AsList(row))
+	}
+	out, err := Digest(&pipeline.Run{Call: pipeline.NewCall(pipeline.Environment{})}, fields, 1, lists)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out
 }
