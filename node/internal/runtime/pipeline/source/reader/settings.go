@@ -1,5 +1,15 @@
 package reader
 
+import (
+	"cmp"
+	"io"
+	"strings"
+
+	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/internal/payload/records"
+	"signalbox.internal/odb"
+)
+
 // Settings say how content is split into records. They are those of source in integration.yaml.
 type Settings struct {
 	Format    string   `json:"format,omitzero"`
@@ -27,4 +37,35 @@ type Settings struct {
 	SkipLast int  `json:"skipLast,omitzero"`
 	// Footer is the text with which the first line below the table starts. If it is empty, package footer decides.
 	Footer string `json:"footer,omitzero"`
+}
+
+func (s *Settings) isTree() bool { return s.Format == payload.JSON || s.Format == payload.XML }
+
+// options returns those of a file channel with the same settings.
+func (s *Settings) options(tempDir string) (records.Options, error) {
+	spec := &odb.ChannelSpec{
+		Body: s.Format, MaxBody: maxRecord, XML: odb.XMLRules{Strip: true},
+		CSV:  odb.CSVRules{Delimiter: cmp.Or(s.Delimiter, "auto"), Quote: cmp.Or(s.Quote, "auto"), Skip: s.Skip, Decimal: s.Decimal, RejectErrorCells: true},
+		File: odb.FileRules{Charset: s.Charset, Sheet: s.Sheet, Columns: s.Columns, Record: strings.Join(s.Records, "/"), MaxSize: MaxUnpacked},
+	}
+	spec.File.BytePositions, spec.File.RecordLength = s.BytePositions, s.RecordLength
+	if s.NoHeader {
+		spec.CSV.Header = "absent"
+	}
+	rules, err := payload.RulesOf(spec)
+	if err != nil {
+		return records.Options{}, err
+	}
+	rules.TempDir = tempDir
+	options, format := rules.RecordOptions(), payload.FormatOf(s.Format).Format
+	options.ExactHL7 = s.ExactHL7
+	if s.isTree() && len(s.Records) == 0 || !format.HasRecords() {
+		format.Read = func(r io.Reader, o records.Options) (records.Reader, error) { return readDocument(rules, r, o) }
+		options.Formats = append([]records.Format{format}, options.Formats...)
+	}
+	if s.Format == payload.XLSX {
+		format.Workbook = records.NewStrictSheet
+		options.Formats = append([]records.Format{format}, options.Formats...)
+	}
+	return options, nil
 }

@@ -1,4 +1,4 @@
-package recordops
+package reader
 
 import (
 	"cmp"
@@ -10,17 +10,18 @@ import (
 	"signalbox.internal/node/internal/payload/verdict"
 )
 
-// requireComplete fails if the fields around the list at path say that it is partial. It leaves other faults of the
+// requireComplete fails if the fields around the list of records say that it is partial. It leaves other faults of the
 // content to the run, and returns the first uncertain sign.
-func (t tables) requireComplete(ctx context.Context, path []string) (doubt string, err error) {
+func (in *Input) requireComplete(ctx context.Context) (doubt string, err error) {
 	outline := &records.Outline{}
-	t.options.Outline = outline
-	file, err := records.Open(ctx, t.source, t.options)
+	options := in.options
+	options.Outline = outline
+	file, err := records.Open(ctx, in.source, options)
 	if err != nil {
 		return "", unlessInvalid(err)
 	}
 	defer file.Close()
-	expected := verdict.Expectation{Role: verdict.Input, Records: path}
+	expected := verdict.Expectation{Role: verdict.Input, Records: in.settings.Records}
 	if file.Remaining() > 1 { // the entries can be the pages of one list, in any order
 		expected.Page = &verdict.Page{}
 	}

@@ -1,10 +1,16 @@
-package recordops
+package reader
 
 import (
 	"fmt"
 
 	"github.com/tidwall/gjson"
 )
+
+// maxScanDepth limits the levels of JSON that are inspected, because each one scans its content again.
+const maxScanDepth = 16
+
+// CheckKeys fails if parsing some JSON drops a value, because its key is repeated.
+func CheckKeys(text []byte) error { return InputError(checkKeys(gjson.ParseBytes(text), 0)) }
 
 // checkKeys rejects JSON in which an object repeats a key with another value. Parsers retain only one of them, and
 // some converters from XML write lists that way.

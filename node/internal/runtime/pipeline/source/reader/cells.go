@@ -1,4 +1,4 @@
-package recordops
+package reader
 
 import (
 	"cmp"

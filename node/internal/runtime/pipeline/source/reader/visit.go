@@ -1,4 +1,4 @@
-package recordops
+package reader
 
 import (
 	"encoding/json"
@@ -11,7 +11,7 @@ import (
 // recordValues finds the values of a record by the paths that an integration uses.
 type recordValues struct{ record any }
 
-// set selects a record, and gives its values the names that the script sees.
+// set selects a record, and gives its values the names that the integration sees.
 func (r *recordValues) set(format string, record any) {
 	if text, ok := record.(json.RawMessage); ok {
 		record, _ = ordered.Decode(text) //nolint:errcheck // the run rejects an invalid record

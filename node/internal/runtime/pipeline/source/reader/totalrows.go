@@ -1,4 +1,4 @@
-package recordops
+package reader
 
 import (
 	"context"
@@ -29,7 +29,7 @@ type rowSorter struct {
 	afterTotal bool
 }
 
-func newRowSorter(input tables, index int, rows *body) *rowSorter {
+func newRowSorter(input *Input, index int, rows *body) *rowSorter {
 	d := rows.Document
 	return &rowSorter{
 		summary: summary{input: input, index: index, toRow: rowReader(d, records.Record{})},

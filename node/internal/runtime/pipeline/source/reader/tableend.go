@@ -1,4 +1,4 @@
-package recordops
+package reader
 
 import (
 	"context"
@@ -11,19 +11,10 @@ import (
 	"signalbox.internal/node/internal/payload/records"
 )
 
-// tables is an input whose documents can be read again. Only that of a mirror, or one with a footer or with a row
-// that is labeled as a total, needs that.
-type tables struct {
-	source   records.Source
-	options  records.Options
-	skipLast int
-	footer   string // the start of the first skipped line; if it is empty, package footer decides
-}
-
 // summary sums the records of a document with a reader of its own, which follows the run's reader only on demand.
 type summary struct {
 	footer.Table
-	input tables
+	input *Input
 	index int // of the document
 	toRow func(records.Record) footer.Row
 
@@ -61,12 +52,12 @@ func (s *summary) close() {
 }
 
 // requireFooter fails unless the first skipped line of a document is a footer. last is the record above it, if any.
-func (t tables) requireFooter(ctx context.Context, index int, d records.Document, last, first records.Record) error {
+func (in *Input) requireFooter(ctx context.Context, index int, d records.Document, last, first records.Record) error {
 	toRow := rowReader(d, last)
 	row := toRow(first)
 	row.Cells = slices.Clone(row.Cells)
-	if t.footer != "" {
-		if row.StartsWith(t.footer) || strings.HasPrefix(first.Raw, t.footer) {
+	if in.settings.Footer != "" {
+		if row.StartsWith(in.settings.Footer) || strings.HasPrefix(first.Raw, in.settings.Footer) {
 			return nil
 		}
 		return fmt.Errorf("line %d should be the footer, but does not start with the text in source.footer; the file may be incomplete, so check the system that sends it", first.Line)
@@ -74,7 +65,7 @@ func (t tables) requireFooter(ctx context.Context, index int, d records.Document
 	if row.IsRemark() {
 		return nil
 	}
-	table := &summary{input: t, index: index, toRow: toRow}
+	table := &summary{input: in, index: index, toRow: toRow}
 	defer table.close()
 	if err := table.advance(ctx, first.Line); err != nil || table.IsFooter(row) {
 		return err
@@ -85,8 +76,8 @@ func (t tables) requireFooter(ctx context.Context, index int, d records.Document
 
 // requireFooters reads the whole input, and fails if a document lacks its footer. It leaves other faults of the
 // content to the run, which reports them when it reaches them.
-func (t tables) requireFooters(ctx context.Context) error {
-	file, err := records.Open(ctx, t.source, t.options)
+func (in *Input) requireFooters(ctx context.Context) error {
+	file, err := records.Open(ctx, in.source, in.options)
 	if err != nil {
 		return unlessInvalid(err)
 	}
@@ -94,7 +85,7 @@ func (t tables) requireFooters(ctx context.Context) error {
 	file.UseTextRows()
 	for index := 0; ; index++ {
 		d, err := file.Next()
-		rows := body{Document: d, skipLast: t.skipLast}
+		rows := body{Document: d, skipLast: in.settings.SkipLast}
 		for err == nil {
 			_, err = rows.Next()
 		}
@@ -104,7 +95,7 @@ func (t tables) requireFooters(ctx context.Context) error {
 		if len(rows.held) == 0 {
 			continue
 		}
-		if err := t.requireFooter(ctx, index, d, rows.last, rows.held[0]); err != nil {
+		if err := in.requireFooter(ctx, index, d, rows.last, rows.held[0]); err != nil {
 			return inEntry(d, err)
 		}
 	}

@@ -1,0 +1,54 @@
+// Package pages is the source that reads the records of a GET request that returns JSON, from all its pages.
+package pages
+
+import (
+	"signalbox.internal/node/internal/payload/verdict"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/response"
+	"signalbox.internal/node/internal/runtime/pipeline/source/prefetch"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
+)
+
+// New returns the source.
+func New(options Options) pipeline.Source {
+	return pipeline.Source{Read: func(run *pipeline.Run, _ any) (pipeline.Batches, error) {
+		lists, err := options.lists(run)
+		if err != nil {
+			return nil, err
+		}
+		return prefetch.Read(run, lists, options.Notations)
+	}}
+}
+
+func (o *Options) lists(run *pipeline.Run) (_ prefetch.Lists, err error) {
+	var values *value.Object
+	if o.Params != nil {
+		if values, err = o.Params(run, run.Meta); err != nil {
+			return nil, err
+		}
+	}
+	params, query := response.SplitParams(o.Path, values)
+	request := value.Of("path", o.Path, "params", params, "query", query)
+	if o.Paging != nil {
+		return newPager(run, o, request).all, nil
+	}
+	records, err := response.Repeating(run, o.Connection, func() ([]any, error) { return o.onlyPage(run, request) })
+	return func(yield func([]any, error) bool) { yield(records, nil) }, err
+}
+
+func (o *Options) get() response.GetOptions {
+	return response.GetOptions{Connection: o.Connection, Path: o.Path, Records: o.Records, AllowPartial: o.AllowPartial}
+}
+
+func (o *Options) onlyPage(run *pipeline.Run, request *value.Object) ([]any, error) {
+	r, err := response.Request(run, o.Connection, request)
+	if err != nil {
+		return nil, err
+	}
+	expected := verdict.Expectation{Role: verdict.Source, Mirror: run.Mirrors}
+	records, v, err := response.ReadRecords(run, o.get(), r, response.BodyOf(o.get(), r), expected)
+	if err == nil {
+		run.NoteDoubt(v.Doubt)
+	}
+	return records, err
+}

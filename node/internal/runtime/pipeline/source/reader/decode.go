@@ -1,0 +1,187 @@
+package reader
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/tidwall/gjson"
+
+	"signalbox.internal/node/internal/payload"
+	"signalbox.internal/node/internal/payload/records"
+	"signalbox.internal/node/internal/runtime/pipeline/identify"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
+	"signalbox.internal/node/library/fault"
+	"signalbox.internal/node/library/hl7"
+	"signalbox.internal/node/library/ordered"
+)
+
+var errExpanded = fmt.Errorf("together with the names of its fields, the record is larger than the limit of %d bytes; "+
+	"split it, or check source.format", maxExpanded)
+
+// decoder turns the records of documents into values. The ID of a record derives from its compact JSON, which has the
+// digits and escapes of the file. Reformatting a file therefore does not change it.
+type decoder struct {
+	ids     *identify.Counter
+	parser  value.Parser
+	scratch []byte
+
+	document records.Document
+	columns  *value.Shape // of a CSV table; nil if the JSON of its rows is needed
+}
+
+type decoded struct {
+	value  any
+	id     string
+	size   int   // of its JSON
+	damage error // why value has only the record's text
+}
+
+// start begins a document.
+func (d *decoder) start(document records.Document) {
+	d.document, d.columns = document, nil
+	names := columnsOf(document)
+	shape := value.NewShape(names...)
+	if len(shape.Keys()) == len(names) && utf8.ValidString(strings.Join(names, ",")) {
+		d.columns = shape
+	}
+}
+
+func (d *decoder) decode(record records.Record) (decoded, error) {
+	if record.Err != nil {
+		return d.damaged(record, record.Err)
+	}
+	switch v := record.Value.(type) {
+	case *records.TextRow:
+		if d.columns != nil && len(v.Fields()) == len(d.columns.Keys()) {
+			return d.row(v.Fields())
+		}
+		return d.tree(v.Object())
+	case json.RawMessage:
+		return d.json(record, v)
+	case hl7.Message:
+		text, err := v.MarshalJSON()
+		if err != nil {
+			return decoded{}, err
+		}
+		return d.compactJSON(string(text)), nil
+	case []string:
+		return d.tree(numbered(v))
+	case []any:
+		if payload.FormatOf(d.document.Format).Columns {
+			return d.tree(numbered(v))
+		}
+	}
+	return d.tree(record.Value)
+}
+
+// row decodes a row of a CSV table without its JSON.
+func (d *decoder) row(fields []string) (decoded, error) {
+	values := make([]any, len(fields))
+	for i, field := range fields {
+		values[i] = field
+	}
+	row := decoded{value: d.columns.New(values)}
+	row.id = d.ids.Form("", func(out []byte) []byte {
+		form := identify.AppendForm(out, row.value)
+		row.size = len(form) - len(out) + len(fields) - len(",") // JSON has a colon per field, and no last comma
+		return form
+	})
+	if row.size > maxExpanded {
+		return decoded{}, errExpanded
+	}
+	return row, nil
+}
+
+// tree decodes a value of package ordered.
+func (d *decoder) tree(tree any) (_ decoded, err error) {
+	if d.scratch, err = ordered.Append(d.scratch[:0], tree, maxExpanded); fault.Code(err) == fault.Limit {
+		return decoded{}, errExpanded
+	} else if err != nil {
+		return decoded{}, err
+	}
+	return d.compactJSON(string(d.scratch)), nil
+}
+
+// json decodes a record that is valid JSON.
+func (d *decoder) json(record records.Record, text json.RawMessage) (decoded, error) {
+	var members int
+	d.scratch, members = appendCompact(d.scratch[:0], text)
+	compact := string(d.scratch)
+	v := d.parser.ParseValid(compact)
+	if countKeys(v) != members {
+		if err := checkKeys(gjson.ParseBytes(text), 0); err != nil {
+			return d.damaged(record, err)
+		}
+	}
+	return decoded{value: v, id: d.ids.JSON("", compact), size: len(compact)}, nil
+}
+
+func (d *decoder) compactJSON(text string) decoded {
+	return decoded{value: d.parser.ParseValid(text), id: d.ids.JSON("", text), size: len(text)}
+}
+
+func (d *decoder) damaged(record records.Record, damage error) (decoded, error) {
+	text, err := d.tree(unparsed(d.document, record))
+	text.damage = damage
+	return text, err
+}
+
+// appendCompact appends valid JSON without its white space, and counts the members of its objects.
+func appendCompact(out, text []byte) (_ []byte, members int) {
+	from := 0
+	for i := 0; i < len(text); i++ {
+		switch b := text[i]; {
+		case b == '"':
+			for i++; text[i] != '"'; i++ {
+				if text[i] == '\\' {
+					i++
+				}
+			}
+		case b == ':':
+			members++
+		case b <= ' ':
+			out, from = append(out, text[from:i]...), i+1
+		}
+	}
+	return append(out, text[from:]...), members
+}
+
+// countKeys counts the keys of all objects in a value.
+func countKeys(v any) (keys int) {
+	values := value.AsList(v)
+	if object := value.AsObject(v); object != nil {
+		keys, values = object.Len(), object.Values()
+	}
+	for _, member := range values {
+		keys += countKeys(member)
+	}
+	return keys
+}
+
+// unparsed returns the text of a damaged record, and a guess at its columns as the starting point of a correction.
+func unparsed(d records.Document, record records.Record) *ordered.Object {
+	text := record.Raw
+	if record.Part != nil {
+		text = record.Part.Text()
+	}
+	text = strings.ToValidUTF8(text, "\uFFFD")
+	out := ordered.Of("$unparsed", text)
+	for _, name := range columnsOf(d) {
+		var cell string
+		cell, text, _ = strings.Cut(text, string(cmp.Or(record.Delimiter, '\t')))
+		out.Set(name, strings.TrimSpace(cell))
+	}
+	return out
+}
+
+func numbered[T any](cells []T) *ordered.Object {
+	row := &ordered.Object{}
+	for i, cell := range cells {
+		row.Set(strconv.Itoa(i+1), cell)
+	}
+	return row
+}

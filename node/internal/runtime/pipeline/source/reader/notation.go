@@ -1,0 +1,88 @@
+package reader
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"signalbox.internal/node/internal/payload/notation"
+	"signalbox.internal/node/internal/payload/records"
+	"signalbox.internal/node/internal/runtime/pipeline"
+)
+
+// Verdict is what an input shows about its notation.
+type Verdict struct {
+	Conflicts []notation.Conflict // of the first file with columns in another notation
+	Entry     string              // that file, in an archive
+	Point     bool                // every file confirms the decimal point
+}
+
+// CheckNotation reads each file only until all columns have shown the configured notation.
+func (in *Input) CheckNotation(ctx context.Context, columns []notation.Column) (Verdict, error) {
+	found, err := in.examineFiles(ctx, columns)
+	if found.Conflicts != nil {
+		return found, nil
+	}
+	if ctx.Err() != nil {
+		return found, ctx.Err()
+	}
+	return found, InputError(unlessInvalid(err)) // the run reports invalid content when it reaches it
+}
+
+func (in *Input) examineFiles(ctx context.Context, columns []notation.Column) (Verdict, error) {
+	file, err := records.Open(ctx, in.source, in.options)
+	if err != nil {
+		return Verdict{}, err
+	}
+	defer file.Close()
+	file.UseTextRows()
+	verdict := Verdict{Point: true}
+	for {
+		d, err := file.Next()
+		if err != nil {
+			return verdict, err
+		}
+		check := notation.NewCheck(columns)
+		err = examine(ctx, d, check, &in.settings)
+		if _, unavailable := errors.AsType[*records.ReadError](err); unavailable || ctx.Err() != nil {
+			return verdict, err
+		}
+		verdict.Point = verdict.Point && check.ConfirmsPoint()
+		// The records before damaged content would be written, so their evidence counts.
+		if conflicts := check.Conflicts(); conflicts != nil {
+			return Verdict{Entry: d.Entry, Conflicts: conflicts}, nil
+		}
+		if err != nil {
+			return verdict, err
+		}
+	}
+}
+
+// examine passes the records of a document to a check, except for the lines below its table.
+func examine(ctx context.Context, d records.Document, check *notation.Check, settings *Settings) error {
+	rows := body{Document: d, skipLast: settings.SkipLast}
+	check.DelimiterIsSet = settings.Delimiter != "" && settings.Delimiter != "auto"
+	var current recordValues
+	for number := 1; !check.Done(); number++ {
+		record, err := rows.Next()
+		if rows.ended() {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+		if number%pipeline.BatchSize == 0 && ctx.Err() != nil {
+			return ctx.Err()
+		}
+		check.CommaSeparated = check.CommaSeparated || isCommaSeparated(record)
+		current.set(d.Format, record.Value)
+		check.Add(notation.Position{Record: number, Line: record.Line}, &current)
+	}
+	return nil
+}
+
+// isCommaSeparated reports whether a comma separates the cells of a row. A table with one column shows no delimiter.
+func isCommaSeparated(record records.Record) bool {
+	isQuotedCell := strings.HasPrefix(record.Raw, `"`) && strings.Count(record.Raw, `"`) == 2 && strings.HasSuffix(strings.TrimSpace(record.Raw), `"`)
+	return record.Delimiter == ',' && record.Err == nil && strings.Contains(record.Raw, ",") && !isQuotedCell
+}
