@@ -18,6 +18,7 @@ import (
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/internal/runtime/pipeline/memory"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/runtime/workflow"
@@ -158,7 +159,6 @@ func (n *Node) openStores() {
 func (n *Node) openInvoker() error {
 	granted := secrets.Lookup(n.secrets.Lookup)
 	host, err := service.NewHost(
-		n.ledger.Operations(),
 		n.workflows.Operations(),
 		n.topics.Operations(),
 		zatoapi.Operations(n.topics),
@@ -185,7 +185,7 @@ func (n *Node) openInvoker() error {
 	}
 	n.invoker = service.NewInvoker(service.Config{
 		Registry: n.registry,
-		Host:     host,
+		Host:     host.With(store.Provider(n.ledger.Store)),
 		Observer: n.observer(),
 		Uses:     n.edges,
 		Outcomes: n.trackers(),

@@ -18,7 +18,6 @@ import (
 	"signalbox.internal/node/internal/ops/alerts"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/pgp"
-	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/runtime/workflow"
@@ -71,7 +70,7 @@ func effects(connectors []connector.Connector) effect.Declarations {
 		}
 	}
 	for _, own := range []effect.Declarations{
-		service.Effects, fileops.Effects, pgp.Effects, ledger.Effects, secrets.Effects, state.Effects,
+		service.Effects, fileops.Effects, pgp.Effects, secrets.Effects, state.Effects,
 		workflow.Effects, outgoing.Effects, topics.Effects, zatoapi.Effects,
 	} {
 		maps.Copy(declared, own)

@@ -12,8 +12,8 @@ import (
 	"signalbox.internal/node/internal/integration/editor"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/inventory"
-	"signalbox.internal/node/internal/payload/recordops"
 	"signalbox.internal/node/internal/runtime/pipeline/memory"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
@@ -44,12 +44,12 @@ func (h Handlers) forgetIntegrationKeys(c *endpoint.Call, request wire.NameAndBo
 	if err := checkForget(in, request.Body); err != nil {
 		return out, err
 	}
-	store, service := h.Ledger.Memory(), in.Services[0].Definition
+	remembered, service := h.Ledger.Memory(), in.Services[0].Definition
 	if request.Body.All {
-		out.Keys, err = store.ForgetAll(c.Context(), service)
+		out.Keys, err = remembered.ForgetAll(c.Context(), service)
 	} else {
 		var found bool
-		if found, err = store.Forget(c.Context(), service, recordops.KeyDigest(request.Body.Key)); found {
+		if found, err = remembered.Forget(c.Context(), service, store.KeyDigest(request.Body.Key)); found {
 			out.Keys = 1
 		}
 	}

@@ -103,6 +103,16 @@ func (o *observedCall) end() (stopped bool) {
 
 func (o *observedCall) isRunning() bool { return !o.stopped && !o.ended }
 
+// whileRunning runs work with mu, unless the call was stopped or has ended.
+func (o *observedCall) whileRunning[T any](work func() (T, error)) (none T, _ error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !o.isRunning() {
+		return none, errStopped
+	}
+	return work()
+}
+
 // stop denies further operations, so catching its error gains the code nothing. The caller holds mu.
 func (o *observedCall) stop() error {
 	if o.isRunning() {

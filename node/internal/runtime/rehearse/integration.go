@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -19,15 +21,15 @@ import (
 
 // IntegrationPreview is a run of an integration that starts none of its targets.
 type IntegrationPreview struct {
-	Package deploy.Source                        `json:"-"`
-	Service string                               `json:"-"`
-	Input   func(*service.Blobs) ([]byte, error) `json:"-"`
-	OnRead  func(connection string)              `json:"-"` // called before each query or request, one at a time
+	Package deploy.Source
+	Service string
+	Input   func(*service.Blobs) ([]byte, error)
+	OnRead  func(connection string) // called before each query or request, one at a time
 	// ColumnTypes makes a query return one row that has the database's type name for each column.
-	ColumnTypes bool `json:"-"`
+	ColumnTypes bool
 
-	Records json.RawMessage `json:"records,omitempty"` // replace the source
-	Meta    map[string]any  `json:"meta,omitempty"`
+	Records json.RawMessage // a list that replaces the source
+	Meta    map[string]any
 }
 
 // PreviewIntegration returns the output of a service that can only read from connections. Errors
@@ -47,11 +49,11 @@ func (r *Runner) PreviewIntegration(ctx context.Context, p IntegrationPreview) (
 	}
 	defer services.Close()
 	rec := &recorder{}
-	host, err := service.NewHost(r.cfg.Local, r.readingOperations(p.OnRead, p.ColumnTypes), rec.ledger(&p))
+	host, err := service.NewHost(r.cfg.Local, r.readingOperations(p.OnRead, p.ColumnTypes))
 	if err != nil {
 		return SampleResult{}, fmt.Errorf("prepare preview: %w", err)
 	}
-	invoker := service.NewInvoker(service.Config{Registry: services, Host: host, Tracer: trace.New(rec), Log: slog.New(rec), Timeout: r.cfg.Timeout, Spool: r.cfg.Spool})
+	invoker := service.NewInvoker(service.Config{Registry: services, Host: host.With(rec.stores(&p)), Tracer: trace.New(rec), Log: slog.New(rec), Timeout: r.cfg.Timeout, Spool: r.cfg.Spool})
 	reply, err := invoker.Invoke(ctx, &service.Call{Service: p.Service, Channel: "admin", Input: input, Blobs: blobs})
 	out := withOutput(SampleResult{}, reply, err)
 	rec.mu.Lock()
@@ -60,42 +62,41 @@ func (r *Runner) PreviewIntegration(ctx context.Context, p IntegrationPreview) (
 	return out, nil
 }
 
-// ledger returns the operations integration.* of a trial. They store nothing, and log rejected records.
-func (r *recorder) ledger(preview *IntegrationPreview) map[string]service.Operation {
-	return map[string]service.Operation{
-		"integration.begin": func(ctx context.Context, c *service.Call, _ json.RawMessage) (any, error) {
-			received := time.Now()
-			if c.Message != nil {
-				received = c.Message.Time
-			}
-			begun := map[string]any{"run": strings.ToLower(rand.Text()[:12]), "time": received.UTC().Format(time.RFC3339), "resumed": false}
-			if preview != nil {
-				begun["run"], begun["preview"] = "preview", preview
-			}
-			if claim := deadletter.ResentRecord(ctx, c); claim != nil {
-				state, _ := c.Message.Meta["state"].(string)
-				begun["resend"] = map[string]any{"id": claim.Record.ID, "delivered": append([]string{}, claim.Record.Delivered...), "state": json.RawMessage(cmp.Or(state, "null"))}
-			}
-			return begun, nil
-		},
-		"integration.checkTable":     func(context.Context, *service.Call, json.RawMessage) (any, error) { return nil, nil },
-		"integration.forgetQueued":   func(context.Context, *service.Call, json.RawMessage) (any, error) { return nil, nil },
-		"integration.marked":         func(context.Context, *service.Call, json.RawMessage) (any, error) { return []int{}, nil },
-		"integration.mirror":         func(context.Context, *service.Call, json.RawMessage) (any, error) { return nil, nil }, // a trial removes no rows
-		"integration.isTruncated":    func(context.Context, *service.Call, json.RawMessage) (any, error) { return false, nil },
-		"integration.hasUnknownMail": func(context.Context, *service.Call, json.RawMessage) (any, error) { return false, nil },
-		"integration.commit": func(_ context.Context, _ *service.Call, args json.RawMessage) (any, error) {
-			var commit struct {
-				Rejected []struct {
-					Line   int
-					Reason string
+// stores returns the stores of a trial, or of a preview unless that is nil. They log the rejected records.
+func (r *recorder) stores(preview *IntegrationPreview) store.Provider {
+	return func(ctx context.Context, c *service.Call) store.Store {
+		return store.Transient{
+			OnBegin: func(store.Start) (store.Begun, error) { return beginTrial(ctx, c, preview) },
+			OnCommit: func(commit store.Commit) error {
+				for _, record := range commit.Rejected {
+					r.log(fmt.Sprintf("warn record %d is rejected: %s", record.Line, record.Reason))
 				}
-			}
-			err := json.Unmarshal(args, &commit)
-			for _, record := range commit.Rejected {
-				r.log(fmt.Sprintf("warn record %d is rejected: %s", record.Line, record.Reason))
-			}
-			return nil, err
-		},
+				return nil
+			},
+		}
 	}
+}
+
+func beginTrial(ctx context.Context, c *service.Call, preview *IntegrationPreview) (begun store.Begun, err error) {
+	begun.Run, begun.Time = strings.ToLower(rand.Text()[:12]), timeOf(c, time.Now())
+	if preview != nil {
+		begun.Run, begun.Preview = "preview", &store.Preview{Meta: value.AsObject(value.From(preview.Meta))}
+		if len(preview.Records) > 0 {
+			err = value.Unmarshal(preview.Records, &begun.Preview.Records)
+		}
+	}
+	if claim := deadletter.ResentRecord(ctx, c); claim != nil && err == nil {
+		state, _ := c.Message.Meta["state"].(string)
+		begun.Resend = &store.Resend{ID: claim.Record.ID, Delivered: append([]string{}, claim.Record.Delivered...)}
+		err = value.Unmarshal([]byte(cmp.Or(state, "null")), &begun.Resend.State)
+	}
+	return begun, err
+}
+
+// timeOf returns the [store.Begun.Time] of a call. arrival applies to one without a message.
+func timeOf(c *service.Call, arrival time.Time) string {
+	if c.Message != nil {
+		arrival = c.Message.Time
+	}
+	return arrival.UTC().Format(time.RFC3339)
 }

@@ -4,12 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
-	"time"
 
+	"signalbox.internal/node/internal/runtime/pipeline/store"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/rehearsalapi"
 )
 
-// integrationRun is what an integration reports instead of delivering; see integration/rehearsal.ts in the SDK.
+// integrationRun is what an integration reports instead of delivering; see [store.Begun.Rehearsal].
 type integrationRun struct {
 	Settings json.RawMessage
 	Targets  []reportedTarget
@@ -23,7 +25,7 @@ type reportedTarget struct {
 	Address     string // identifies it after a rename; can be empty
 	Settings    json.RawMessage
 	SuccessWhen string // code
-	Custom      bool   // its writer is not the SDK's
+	Custom      bool   // a script delivers
 	Ordered     bool   // it writes all records to one file or mail
 	Late        bool   // its values depend on the response to a write
 }
@@ -38,42 +40,49 @@ type reportedRecord struct {
 	Results       []json.RawMessage // by target: a list
 }
 
-// beginIntegration replaces integration.begin, and selects the SDK's rehearsal.
-func beginIntegration(_ context.Context, o *observedCall, r request) (any, error) {
-	e := o.execution
-	if o.running != nil { // a mapping has invoked another integration, whose writes it may depend on
-		return nil, o.stopAtWrite(r.call, r.operation, r.args)
-	}
-	received := e.arrival.Time
-	if r.call.Message != nil {
-		received = r.call.Message.Time
-	}
-	o.running = &integrationRun{}
-	e.integrations = append(e.integrations, o.running)
-	return map[string]any{"run": r.call.CID, "time": received.UTC().Format(time.RFC3339), "resumed": false, "rehearsal": true}, nil
+// rehearsalStore is the [store.Provider] of a rehearsal.
+func rehearsalStore(ctx context.Context, c *service.Call) store.Store {
+	o := callOf(ctx)
+	return store.Transient{OnBegin: func(store.Start) (store.Begun, error) {
+		return o.whileRunning(func() (store.Begun, error) { return o.beginIntegration(c) })
+	}}
 }
 
-// reportIntegration is integration.rehearsed, which adds a part to the running integration's report.
-func reportIntegration(_ context.Context, o *observedCall, r request) (any, error) {
-	text, err := o.retain(r.call, r.args)
+func (o *observedCall) beginIntegration(c *service.Call) (store.Begun, error) {
+	if o.running != nil { // a mapping has invoked another integration, whose writes it may depend on
+		return store.Begun{}, o.skip(rehearsalapi.ReasonOperation, "integration.begin")
+	}
+	e := o.execution
+	o.running = &integrationRun{}
+	e.integrations = append(e.integrations, o.running)
+	report := func(part *value.Object) error {
+		_, err := o.whileRunning(func() (any, error) { return nil, o.reportIntegration(c, part) })
+		return err
+	}
+	return store.Begun{Run: c.CID, Time: timeOf(c, e.arrival.Time), Rehearsal: report}, nil
+}
+
+// reportIntegration adds a part to the running integration's report.
+func (o *observedCall) reportIntegration(c *service.Call, reported *value.Object) error {
+	text, err := o.retain(c, value.Append(nil, reported))
 	if err != nil {
-		return nil, err
+		return err
 	}
 	var part integrationRun
 	run := o.running
 	if json.Unmarshal(text, &part) != nil || run == nil {
-		return nil, service.Errorf(http.StatusInternalServerError, service.CodeArguments, "%s: expected the report of a running integration", r.operation)
+		return service.Errorf(http.StatusInternalServerError, service.CodeArguments, "expected the report of a running integration")
 	}
 	if part.Settings != nil {
 		run.Settings, run.Targets = part.Settings, part.Targets
 	}
 	run.Records = append(run.Records, part.Records...)
 	if part.End == nil {
-		return nil, nil
+		return nil
 	}
 	run.End, o.running = part.End, nil
-	if r.call.Nested() { // its caller would continue as if all partners had accepted the results
-		return nil, o.stop()
+	if c.Nested() { // its caller would continue as if all partners had accepted the results
+		return o.stop()
 	}
-	return nil, nil
+	return nil
 }

@@ -3,7 +3,6 @@ package rehearse
 import (
 	"context"
 	"encoding/json"
-	"maps"
 	"net/http"
 
 	"signalbox.internal/node/internal/runtime/state"
@@ -30,30 +29,19 @@ func rehearsalOperations(snap *odb.Snapshot, reads *responses) map[string]servic
 	for name := range reads.external {
 		chosen[name] = intercepted(name, reads.in(snap))
 	}
-	ledger := (&recorder{}).ledger(nil)
-	for name := range ledger {
-		chosen[name] = firstWrite
-	}
-	for _, name := range []string{"integration.checkTable", "integration.hasUnknownMail"} {
-		chosen[name] = unchanged(ledger[name])
-	}
 	for name, op := range state.DefinitionOperations(snap) {
 		chosen[name] = unchanged(op)
 	}
-	maps.Copy(chosen, map[string]interceptor{"integration.begin": beginIntegration, "integration.rehearsed": reportIntegration})
 	all := map[string]service.Operation{}
 	for name, run := range chosen {
 		all[name] = func(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
 			o := callOf(ctx)
-			o.mu.Lock()
-			defer o.mu.Unlock()
-			if !o.isRunning() {
-				return nil, errStopped
-			}
-			if err := checkConnection(reads.change.Before, snap, args); err != nil {
-				return nil, err
-			}
-			return run(ctx, o, request{c, name, args})
+			return o.whileRunning(func() (any, error) {
+				if err := checkConnection(reads.change.Before, snap, args); err != nil {
+					return nil, err
+				}
+				return run(ctx, o, request{c, name, args})
+			})
 		}
 	}
 	return all

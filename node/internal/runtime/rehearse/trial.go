@@ -99,12 +99,12 @@ func (r *Runner) call(ctx context.Context, src deploy.Source, c *service.Call, l
 	}
 	defer services.Close()
 	rec := &recorder{live: live}
-	host, err := service.NewHost(r.cfg.Local, rec.guard(r.cfg.External), rec.ledger(nil))
+	host, err := service.NewHost(r.cfg.Local, rec.guard(r.cfg.External))
 	if err != nil {
 		return trialapi.Trial{}, fmt.Errorf("prepare trial: %w", err)
 	}
 	invoker := service.NewInvoker(service.Config{
-		Registry: services, Host: host, Tracer: trace.New(rec), Log: slog.New(rec), Timeout: r.cfg.Timeout, Spool: r.cfg.Spool,
+		Registry: services, Host: host.With(rec.stores(nil)), Tracer: trace.New(rec), Log: slog.New(rec), Timeout: r.cfg.Timeout, Spool: r.cfg.Spool,
 	})
 	start := time.Now()
 	reply, err := invoker.Invoke(ctx, c)

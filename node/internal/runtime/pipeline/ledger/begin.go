@@ -3,19 +3,15 @@ package ledger
 import (
 	"cmp"
 	"context"
-	"encoding/json"
-	"maps"
 	"net/http"
 	"time"
 
 	"signalbox.internal/node/internal/platform/resumable"
-	"signalbox.internal/node/internal/runtime/background"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/pipeline/memory"
-	"signalbox.internal/node/internal/runtime/pipeline/tablecheck"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
-	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
@@ -68,70 +64,12 @@ type attempt struct {
 	notRemoved *integrationapi.NotRemoved
 	habit      *endHabit // set at the end of its first text
 
-	// Only the operations of its call use these, so they need no lock.
+	// Only the store of its call uses these, so they need no lock.
 	memory   *memory.Attempt
 	compared int      // records
 	underWay []uint64 // the remembered keys of its latest write
 
 	published integrationapi.Run // guarded by Ledger.mu
-}
-
-type beginArgs struct {
-	Name       string            `json:"name"`
-	KeyPaths   map[string]string `json:"keyPaths"`
-	Overwrites bool              `json:"overwrites"`
-	Remembers  bool              `json:"remembers"`
-}
-
-type begun struct {
-	Run     string    `json:"run"`
-	Time    time.Time `json:"time"`
-	Resumed bool      `json:"resumed"`
-	Resend  *resend   `json:"resend,omitempty"`
-
-	Targets      json.RawMessage `json:"targets,omitempty"`
-	Confidential bool            `json:"confidential,omitempty"`
-
-	Open      bool   `json:"open,omitempty"`
-	Watched   bool   `json:"watched,omitempty"`
-	Outdated  string `json:"outdated,omitempty"`
-	Remembers bool   `json:"remembers"`
-	Waits     bool   `json:"waits,omitempty"`
-	Remapped  bool   `json:"remapped,omitempty"`
-	Replay    bool   `json:"replay,omitempty"`
-
-	Unrecorded bool `json:"unrecorded,omitempty"`
-
-	Background bool `json:"background"`
-	Upgrading  bool `json:"upgrading,omitempty"`
-}
-
-// Effects declares what the operations of integrations do.
-var Effects = effect.Declarations{
-	"integration": effect.Writes | effect.InCluster,
-}
-
-// Operations returns the operations that the TypeScript module @signalbox/sdk/integration calls.
-func (l *Ledger) Operations() map[string]service.Operation {
-	ops := map[string]service.Operation{
-		"integration.begin": l.begin, "integration.marked": l.marked, "integration.commit": l.commit, "integration.checkTable": tablecheck.Operation(),
-		"integration.compare": memoryOperation(l, l.compareAndLog), "integration.remember": memoryOperation(l, remember),
-		"integration.forget":       memoryOperation(l, forgetKeys),
-		"integration.forgetAbsent": memoryOperation(l, forgetAbsent),
-		"integration.storeClaims":  memoryOperation(l, storeClaims),
-		"integration.noteRows":     memoryOperation(l, noteRows),
-		"integration.mailed":       mailed, "integration.hasUnknownMail": hasUnknownMail,
-		"integration.responses":    l.responses,
-		"integration.reopen":       l.reopen,
-		"integration.awaitTurn":    l.awaitWrite,
-		"integration.sending":      memoryOperation(l, sending),
-		"integration.forgetQueued": memoryOperation(l, l.forgetQueued),
-		"integration.outdated":     l.outdated,
-		"integration.mirror":       l.mirror,
-		"integration.isTruncated":  l.isTruncated,
-	}
-	maps.Copy(ops, background.Operations())
-	return ops
 }
 
 func invalidArgs(format string, args ...any) error {
@@ -143,46 +81,38 @@ func unavailable(err error) error {
 	return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "cannot read or store the integration's progress and rejected records: %v", err)
 }
 
-func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
-	var in beginArgs
-	if err := service.DecodeArgs("integration.begin", args, &in); err != nil {
-		return nil, err
-	}
-	if _, err := l.attemptOf(c); err == nil || in.Name == "" {
-		return nil, invalidArgs("integration.begin: a call can run one integration, which needs a name")
-	}
+func (l *Ledger) begin(ctx context.Context, c *service.Call, in store.Start) (out store.Begun, err error) {
 	a := l.newAttempt(ctx, c, in.Name)
 	a.remembers = in.Remembers
 	if err := l.admit(ctx, a, in.Overwrites); err != nil {
-		return nil, err
+		return out, err
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if err := l.recognizeFile(ctx, a); err != nil {
-		return nil, err
+		return out, err
 	}
 	if err := l.resume(ctx, a); err != nil {
-		return nil, unavailable(err)
+		return out, unavailable(err)
 	}
 	if err := l.checkRestoredSource(ctx, a); err != nil {
-		return nil, err
+		return out, err
 	}
 	if err := l.listOpen(ctx, a, in.Remembers); err != nil {
-		return nil, unavailable(err)
+		return out, unavailable(err)
 	}
 	a.CID = a.origin.CID
-	out := begun{
-		Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond), Resumed: a.hasMarks(), Targets: a.Targets, Remembers: true, Background: true,
+	out = store.Begun{
+		Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond).Format(time.RFC3339Nano), Resumed: a.hasMarks(), Durable: true, Remembers: true,
 		Open: len(a.open) > 0, Unrecorded: a.request.isAnonymous() && !a.stored, Upgrading: l.cfg.Snapshot().IsUnmigrated(),
 	}
 	if err := l.placeInput(ctx, a, &out); err != nil {
-		return nil, unavailable(err)
+		return out, unavailable(err)
 	}
 	outcomes.Of(c).BeginRun(l.mailRun(a))
 	if a.claim != nil {
-		var err error
 		if out.Resend, err = resendOf(ctx, a.claim); err != nil {
-			return nil, unavailable(err)
+			return out, unavailable(err)
 		}
 	}
 	if a.file != "" && !a.stored {
@@ -201,9 +131,12 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, args json.RawMessag
 	c.AtEnd(outcomes.Protect(ctx, c))
 	c.AtEnd(func() { l.release(ctx, a) })
 	if err := l.resumeIntent(ctx, a, &out); err != nil {
-		return nil, err
+		return out, err
 	}
-	err := l.beginWrites(ctx, a, &out) // last, so that a run is listed while it waits
+	if out.Targets, err = decodeTargets(a.Targets); err != nil {
+		return out, unavailable(err)
+	}
+	err = l.beginWrites(ctx, a, &out) // last, so that a run is listed while it waits
 	return out, err
 }
 
@@ -349,13 +282,11 @@ func (a *attempt) isNewSubmission() bool {
 	return a.file != "" || isRow && row["position"] == nil
 }
 
-func (l *Ledger) attemptOf(c *service.Call) (*attempt, error) {
+// attemptOf returns nil unless the call has started an attempt.
+func (l *Ledger) attemptOf(c *service.Call) *attempt {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if a := l.running[c]; a != nil {
-		return a, nil
-	}
-	return nil, invalidArgs("integration.begin must be called first")
+	return l.running[c]
 }
 
 // release ends an attempt when its call returns. ctx is that of the call.

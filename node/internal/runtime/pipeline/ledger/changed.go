@@ -10,6 +10,8 @@ import (
 
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
@@ -75,14 +77,15 @@ func (l *Ledger) noteChange(a *attempt, missing []string, inputID string, s *sam
 
 // sampleOf returns the input of an attempt, or its invalid records if that is incomplete. It returns nil if
 // the content may not be stored.
-func (l *Ledger) sampleOf(a *attempt, invalid []rejection) *sample {
+func (l *Ledger) sampleOf(a *attempt, invalid []store.Rejection) *sample {
 	in := inputOf(a.call)
 	if (in.Data == nil || in.Truncated) && len(invalid) > 0 {
 		var records [][]byte
 		size := 0
 		for _, r := range invalid {
-			if size += len(r.Record) + 1; size < maxSample {
-				records = append(records, r.Record)
+			record := value.Append(nil, r.Record)
+			if size += len(record) + 1; size < maxSample {
+				records = append(records, record)
 			}
 		}
 		in = Input{Form: FormRecords, Data: jsonArray(records...)}

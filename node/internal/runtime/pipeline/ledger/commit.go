@@ -4,50 +4,18 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/binary"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb/textlimit"
 )
 
-// The types of the arguments are documented in the SDK's ledger.ts.
-type (
-	markList struct {
-		Scope string   `json:"scope"`
-		IDs   []string `json:"ids"`
-	}
-	commitArgs struct {
-		Marks    []markList             `json:"marks"`
-		Rejected []rejection            `json:"rejected"`
-		Retained []string               `json:"retained"`
-		Counts   *integrationapi.Counts `json:"counts"`
-		Keys     outcomeKeys            `json:"keys"`
-		End      *ending                `json:"end"`
-
-		Targets   json.RawMessage   `json:"targets"`
-		Responses map[string]string `json:"responses"`
-		Intent    *intentArgs       `json:"intent"`
-
-		Advanced []rejection    `json:"advanced"`
-		Resolved []string       `json:"resolved"`
-		Written  []tableKeys    `json:"written"`
-		Outdated *outdatedCount `json:"outdated"`
-	}
-	ending struct {
-		Error   *string     `json:"error"`
-		Missing []string    `json:"missing"`
-		Records []rejection `json:"records"`
-		Once    bool        `json:"once"`
-		Final   bool        `json:"final"`
-	}
-)
-
-func (m markList) decode() ([]byte, error) {
+func decodeMarks(m store.Marks) ([]byte, error) {
 	ids := make([]byte, 0, len(m.IDs)*markSize)
 	for i, id := range m.IDs {
 		var err error
@@ -63,17 +31,8 @@ func (a *attempt) wasMarked(scope string, id []byte) bool {
 	return found
 }
 
-func (l *Ledger) marked(_ context.Context, c *service.Call, args json.RawMessage) (any, error) {
-	var in markList
-	if err := service.DecodeArgs("integration.marked", args, &in); err != nil {
-		return nil, err
-	}
-	a, err := l.attemptOf(c)
-	if err != nil {
-		return nil, err
-	}
-	ids, err := in.decode()
-	found := []int{}
+func (a *attempt) marked(in store.Marks) (found []int, err error) {
+	ids, err := decodeMarks(in)
 	for i := range len(ids) / markSize {
 		if a.wasMarked(in.Scope, ids[i*markSize:]) {
 			found = append(found, i)
@@ -85,53 +44,49 @@ func (l *Ledger) marked(_ context.Context, c *service.Call, args json.RawMessage
 	return found, err
 }
 
-func (l *Ledger) commit(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
-	var in commitArgs
-	if err := service.DecodeArgs("integration.commit", args, &in); err != nil {
-		return nil, err
-	}
-	a, err := l.attemptOf(c)
-	if err != nil {
-		return nil, err
-	}
+func (l *Ledger) commit(ctx context.Context, a *attempt, in store.Commit) error {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.ended {
-		return nil, nil
+		return nil
 	}
 	a.canceled = ctx.Done()
 	ctx = context.WithoutCancel(ctx) // the targets already have what it describes
-	l.removeRedactedKeys(a, in)
+	in = l.withoutRedactedKeys(a, in)
 	if err := l.reject(ctx, a, in); err != nil {
-		return nil, err
+		return err
 	}
 	if err := a.addResponses(in.Responses); err != nil {
-		return nil, err
+		return err
 	}
 	if err := a.addMarks(in.Marks); err != nil {
-		return nil, err
+		return err
 	}
 	if err := l.updateIntent(a, in.Intent); err != nil {
-		return nil, err
+		return err
 	}
 	if in.Targets != nil {
+		targets, err := encodeTargets(in.Targets)
+		if err != nil {
+			return err
+		}
 		// A delivery can change them without a new mark.
-		a.Targets, a.dirty = in.Targets, a.dirty || len(in.Marks) > 0
+		a.Targets, a.dirty = targets, a.dirty || len(in.Marks) > 0
 	}
 	l.logWrites(ctx, a, in)
 	if err := l.updateReopened(ctx, a, in); err != nil {
-		return nil, unavailable(err)
+		return unavailable(err)
 	}
 	l.count(a, in)
 	a.noteWritten()
 	l.indexKeys(a, in)
 	if in.End != nil {
-		return nil, l.end(ctx, a, in.End)
+		return l.end(ctx, a, in.End)
 	}
-	if in.Intent.precedesCommit() {
-		return nil, l.storeIntent(ctx, a, in.Intent)
+	if in.Intent != nil && in.Intent.State == store.IntentOpen {
+		return l.storeIntent(ctx, a, in.Intent)
 	}
-	return nil, l.checkpoint(ctx, a, len(in.Rejected) > 0)
+	return l.checkpoint(ctx, a, len(in.Rejected) > 0)
 }
 
 // intentScope starts the scopes of the marks that precede the write of a file. They are not progress: an
@@ -146,9 +101,9 @@ func (a *attempt) pass(scope string, n int) {
 	}
 }
 
-func (a *attempt) addMarks(lists []markList) error {
+func (a *attempt) addMarks(lists []store.Marks) error {
 	for _, list := range lists {
-		ids, err := list.decode()
+		ids, err := decodeMarks(list)
 		if err != nil {
 			return err
 		}
@@ -170,11 +125,15 @@ func (a *attempt) addMarks(lists []markList) error {
 }
 
 // count adopts the attempt's counts once it has caught up with earlier attempts, or has succeeded.
-func (l *Ledger) count(a *attempt, in commitArgs) {
+func (l *Ledger) count(a *attempt, in store.Commit) {
 	if in.Counts == nil {
 		return
 	}
-	next, succeeded := *in.Counts, in.End != nil && in.End.Error == nil
+	next := integrationapi.Counts{
+		Written: int64(in.Counts.Written), Skipped: int64(in.Counts.Skipped), Rejected: int64(in.Counts.Rejected),
+		Removed: int64(in.Counts.Removed), Repeated: int64(in.Counts.Repeated),
+	}
+	succeeded := in.End != nil && !in.End.Failed
 	next.Read = next.Written + next.Skipped + next.Rejected // omits records that have no outcome yet
 	if next.Read < a.Counts.Read && !succeeded {
 		return
@@ -212,9 +171,9 @@ func (l *Ledger) checkpoint(ctx context.Context, a *attempt, hasRejected bool) e
 	return nil
 }
 
-func (l *Ledger) end(ctx context.Context, a *attempt, e *ending) error {
+func (l *Ledger) end(ctx context.Context, a *attempt, e *store.End) error {
 	l.settleEnds(ctx, a, e)
-	if e.Error != nil {
+	if e.Failed {
 		l.fail(ctx, a, e)
 		return nil
 	}
@@ -240,7 +199,7 @@ func (l *Ledger) end(ctx context.Context, a *attempt, e *ending) error {
 	return nil
 }
 
-func (l *Ledger) fail(ctx context.Context, a *attempt, e *ending) {
+func (l *Ledger) fail(ctx context.Context, a *attempt, e *store.End) {
 	isInvalid := len(e.Missing)+len(e.Records) > 0
 	a.ended, a.dirty = true, a.dirty || a.stored || !a.direct || !isInvalid || a.turn != nil
 	if a.hasUnsavedWork() || a.Bulk {
@@ -257,15 +216,19 @@ func (l *Ledger) fail(ctx context.Context, a *attempt, e *ending) {
 		l.noteChange(a, e.Missing, a.ID, l.sampleOf(a, e.Records))
 	}
 	a.invalid = l.citeInvalid(a, e.Records)
-	l.publish(a, integrationapi.RunFailed, l.visibleError(e))
+	l.publish(a, integrationapi.RunFailed, l.visibleReason(e.Error))
 }
 
-func (l *Ledger) visibleError(e *ending) string {
-	return textlimit.Bytes(l.cfg.Messages().MaskSecrets(*e.Error), maxReason)
+// visibleReason returns a text of an error as it may be stored.
+func (l *Ledger) visibleReason(text string) string {
+	return textlimit.Bytes(l.cfg.Messages().MaskSecrets(validText(text)), maxReason)
 }
+
+// validText replaces the unpaired surrogates that a record's text can have.
+func validText(text string) string { return strings.ToValidUTF8(text, "\uFFFD") }
 
 // citeInvalid returns [integrationapi.Run.Invalid]. The run's error already describes a single record.
-func (l *Ledger) citeInvalid(a *attempt, records []rejection) (cited []string) {
+func (l *Ledger) citeInvalid(a *attempt, records []store.Rejection) (cited []string) {
 	const maxCited, maxBytes = 10, 250
 	for _, r := range records[:min(len(records), maxCited)] {
 		if len(records) > 1 && l.cfg.Messages().MayShow(a.origin.Channel, []byte(r.Reason)) {

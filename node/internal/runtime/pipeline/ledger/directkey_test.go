@@ -3,6 +3,7 @@ package ledger
 import (
 	"testing"
 
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
 )
 
@@ -18,7 +19,7 @@ func TestProgressBelongsToTheRequestNotToItsCorrelationID(t *testing.T) {
 		return c
 	}
 	for name, call := range map[string]func(string) *service.Call{"request": request, "batch": batch} {
-		r.must(r.attempt(call("a"), nil, nil, commitArgs{Marks: ids(0, 3)}).err)
+		r.must(r.attempt(call("a"), nil, nil, store.Commit{Marks: ids(0, 3)}).err)
 		for id, want := range map[string]int{"a": 3, "b": 0} {
 			if got := r.attempt(call(id), nil, ids(0, 5)); got.err != nil || got.marked != want {
 				t.Errorf("%s %s: got %+v; want %d delivered records", name, id, got, want)
@@ -26,7 +27,7 @@ func TestProgressBelongsToTheRequestNotToItsCorrelationID(t *testing.T) {
 		}
 	}
 
-	r.must(r.attempt(&service.Call{}, nil, nil, commitArgs{Marks: ids(0, 2)}).err) // as an earlier release identifies it
+	r.must(r.attempt(&service.Call{}, nil, nil, store.Commit{Marks: ids(0, 2)}).err) // as an earlier release identifies it
 	for _, c := range []*service.Call{request("c"), batch("c")} {
 		if got := r.attempt(c, nil, ids(0, 5)); got.marked != 2 {
 			t.Errorf("after the upgrade: got %+v; want 2 delivered records", got)

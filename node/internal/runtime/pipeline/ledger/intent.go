@@ -5,23 +5,17 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
 
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/runtime/outcomes"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
-)
-
-// The states of [intentArgs]; see the SDK's tablecommit.ts.
-const (
-	intentOpen      = "open"
-	intentEnded     = "ended"
-	intentCommitted = "committed"
-	intentPartial   = "partial"
 )
 
 // insertedRows describes a transaction for the operator who must look for its rows.
@@ -32,16 +26,6 @@ type insertedRows struct {
 	FirstLine  int    `json:"firstLine"`
 	LastLine   int    `json:"lastLine"`
 	FirstRow   string `json:"firstRow,omitempty"`
-}
-
-type intentArgs struct {
-	insertedRows
-	State   string          `json:"state"`
-	Marks   []markList      `json:"marks"`
-	Targets json.RawMessage `json:"targets"`
-	Rereads bool            `json:"rereads"`
-
-	Background bool `json:"background"`
 }
 
 // intentState is what an attempt knows about its intents. The lock of its progress guards it.
@@ -64,7 +48,8 @@ type commitIntent struct {
 	Marks   marks           `json:"marks"`
 	Parts   int             `json:"parts,omitempty"` // entries with further marks, which are deleted like responses
 
-	own *intentArgs // set if the running attempt has started it
+	isOwn    bool          // the running attempt has started it
+	ownMarks []store.Marks // all of them
 }
 
 func (p *progress) intentPartID(index int) string {
@@ -72,36 +57,44 @@ func (p *progress) intentPartID(index int) string {
 }
 
 // updateIntent replaces or ends the intent. Call it after the marks of the same commit were added. in can be nil.
-func (l *Ledger) updateIntent(a *attempt, in *intentArgs) error {
+func (l *Ledger) updateIntent(a *attempt, in *store.Intent) error {
 	if in == nil {
 		return nil
 	}
-	if in.State == intentCommitted && a.Intent != nil {
-		if err := a.addMarks(a.Intent.own.Marks); err != nil {
+	if in.State == store.IntentCommitted && a.Intent != nil {
+		if err := a.addMarks(a.Intent.ownMarks); err != nil {
 			return err
 		}
 		a.intents.maySaveLater = in.Background && a.stored
 	}
-	if in.State == intentCommitted || in.State == intentEnded {
+	if in.State == store.IntentCommitted || in.State == store.IntentEnded {
 		a.endIntent()
 		return nil
 	}
-	all := marks{}
+	targets, err := encodeTargets(in.Targets)
+	if err != nil {
+		return err
+	}
+	all, own := marks{}, make([]store.Marks, 0, len(in.Marks))
 	for _, list := range in.Marks {
-		ids, err := list.decode()
+		own = append(own, store.Marks{Scope: list.Scope, IDs: slices.Clone(list.IDs)})
+		ids, err := decodeMarks(list)
 		if err != nil {
 			return err
 		}
 		all[list.Scope] = append(all[list.Scope], ids...)
 	}
 	a.Intent = &commitIntent{
-		insertedRows: in.insertedRows, ID: odb.NewID(), At: l.cfg.Now(), Partial: in.State == intentPartial, Targets: in.Targets, Marks: all, own: in,
+		insertedRows: insertedRows{
+			Connection: in.Connection, Tables: in.Tables, Rows: in.Rows, FirstLine: in.FirstLine, LastLine: in.LastLine, FirstRow: validText(in.FirstRow),
+		},
+		ID: odb.NewID(), At: l.cfg.Now(), Partial: in.State == store.IntentPartial, Targets: targets, Marks: all, isOwn: true, ownMarks: own,
 	}
 	for ; all.size() > maxChunkBytes; a.Intent.Parts++ {
 		a.newResponses = append(a.newResponses, entryOf(a.intentPartID(a.Intent.Parts), all.cut(maxChunkBytes)))
 		a.HasResponses = true
 	}
-	a.dirty = a.dirty || in.State != intentOpen
+	a.dirty = a.dirty || in.State != store.IntentOpen
 	return nil
 }
 
@@ -128,11 +121,8 @@ func (l *Ledger) saveLater(ctx context.Context, a *attempt) bool {
 	return true
 }
 
-// precedesCommit reports whether the SDK commits its transaction next. in can be nil.
-func (in *intentArgs) precedesCommit() bool { return in != nil && in.State == intentOpen }
-
 // storeIntent returns an error if the transaction must be rolled back.
-func (l *Ledger) storeIntent(ctx context.Context, a *attempt, in *intentArgs) (err error) {
+func (l *Ledger) storeIntent(ctx context.Context, a *attempt, in *store.Intent) (err error) {
 	defer func() {
 		if err != nil {
 			a.endIntent()
@@ -164,13 +154,13 @@ func (a *attempt) continuesAfterCrash() bool {
 
 // resumeIntent applies the decision about a transaction that an earlier attempt has not confirmed, and fails the
 // attempt until there is one. It also lists the transaction that this attempt leaves unconfirmed.
-func (l *Ledger) resumeIntent(ctx context.Context, a *attempt, out *begun) error {
+func (l *Ledger) resumeIntent(ctx context.Context, a *attempt, out *store.Begun) error {
 	tracker := outcomes.Of(a.call)
 	a.call.AtEnd(func() {
 		a.intents.saving.Wait()
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		if a.Intent != nil && a.Intent.own != nil {
+		if a.Intent != nil && a.Intent.isOwn {
 			_ = a.unconfirmedCommit(tracker).leaveUnknown(ctx) // the call has its own error
 		}
 	})
@@ -183,10 +173,10 @@ func (l *Ledger) resumeIntent(ctx context.Context, a *attempt, out *begun) error
 	}
 	if err != nil {
 		a.ended = true
-		l.publish(a, integrationapi.RunFailed, l.visibleError(&ending{Error: new(service.AsError(err).Message)}))
+		l.publish(a, integrationapi.RunFailed, l.visibleReason(service.AsError(err).Message))
 		return err
 	}
-	out.Resumed, out.Targets = a.hasMarks(), a.Targets
+	out.Resumed = a.hasMarks()
 	return nil
 }
 

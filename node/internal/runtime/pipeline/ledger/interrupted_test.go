@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/resumable"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 )
@@ -41,10 +42,10 @@ func TestCopyOfAnInterruptedFile(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRig(t)
-			first := r.attempt(r.file(original, 10), fileWith(test.before), nil, commitArgs{Marks: ids(0, 5)})
+			first := r.attempt(r.file(original, 10), fileWith(test.before), nil, store.Commit{Marks: ids(0, 5)})
 			r.must(first.err)
 			if test.done {
-				r.must(r.attempt(r.file(original, 10), fileWith(test.before), nil, commitArgs{End: &ending{}}).err)
+				r.must(r.attempt(r.file(original, 10), fileWith(test.before), nil, store.Commit{End: &store.End{}}).err)
 			}
 			r.restart()
 			messages := messagelog.New(messagelog.Config{Log: r.ledger.cfg.Log, Nodes: peer.NewNodes(nil, func() []member.View { return nil })})

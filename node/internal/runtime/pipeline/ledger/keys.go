@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/trace"
 )
@@ -11,19 +12,10 @@ import (
 // maxTracked is the number of keys that always fit into a message's own entry.
 const maxTracked = 200
 
-// keys holds the values of business keys by name.
-type keys map[string][]string
-
-type outcomeKeys struct {
-	Written     keys `json:"written"`
-	Skipped     keys `json:"skipped"`
-	Unprocessed keys `json:"unprocessed"`
-}
-
-func (k keys) list() (all []trace.Key) {
+func listKeys(k store.Keys) (all []trace.Key) {
 	for _, name := range slices.Sorted(maps.Keys(k)) {
 		for _, value := range k[name] {
-			all = append(all, trace.Key{Name: name, Value: value})
+			all = append(all, trace.Key{Name: name, Value: validText(value)})
 		}
 	}
 	return all
@@ -31,31 +23,31 @@ func (k keys) list() (all []trace.Key) {
 
 // indexKeys makes the records of a commit searchable. The message itself gets only the keys of records that
 // share its outcome.
-func (l *Ledger) indexKeys(a *attempt, in commitArgs) {
+func (l *Ledger) indexKeys(a *attempt, in store.Commit) {
 	log := l.cfg.Messages()
-	written, skipped, unprocessed := in.Keys.Written.list(), in.Keys.Skipped.list(), in.Keys.Unprocessed.list()
+	written, skipped, unprocessed := listKeys(in.Keys.Written), listKeys(in.Keys.Skipped), listKeys(in.Keys.Unprocessed)
 	track := func(keys []trace.Key) { a.call.Exchange.Track(log.VisibleKeys(a.origin.Channel, keys)...) }
 	first, reason := !a.indexed, "the run failed before this record was delivered"
 	a.indexed = a.indexed || len(written)+len(skipped)+len(unprocessed)+len(in.Rejected) > 0
 	switch e := in.End; {
 	case e == nil:
-	case e.Error == nil:
+	case !e.Failed:
 		if first && len(written) <= maxTracked {
 			track(written)
 			written = nil
 		}
 	case a.claim != nil: // the resend has the record's keys
 		return
-	case first && in.isOneRecord() && !a.Bulk:
+	case first && isOneRecord(in) && !a.Bulk:
 		track(unprocessed)
 		for _, r := range e.Records {
-			track(r.Keys.list())
+			track(listKeys(r.Keys))
 		}
 		unprocessed = nil
 	default:
-		reason += ": " + l.visibleError(e)
+		reason += ": " + l.visibleReason(e.Error)
 		for _, r := range e.Records {
-			log.AddRecords(a.origin, messagelog.RecordsRejected, l.describe(a, r).String(), r.Keys.list())
+			log.AddRecords(a.origin, messagelog.RecordsRejected, l.describe(a, r).String(), listKeys(r.Keys))
 		}
 	}
 	log.AddRecords(a.origin, messagelog.RecordsWritten, "", written)
@@ -64,9 +56,9 @@ func (l *Ledger) indexKeys(a *attempt, in commitArgs) {
 }
 
 // isOneRecord reports whether the last commit of a failed attempt has the keys of at most one record.
-func (in commitArgs) isOneRecord() bool {
+func isOneRecord(in store.Commit) bool {
 	n := len(in.End.Records) + len(in.Rejected)
-	for _, k := range []keys{in.Keys.Written, in.Keys.Skipped, in.Keys.Unprocessed} {
+	for _, k := range []store.Keys{in.Keys.Written, in.Keys.Skipped, in.Keys.Unprocessed} {
 		most := 0
 		for _, values := range k {
 			most = max(most, len(values))

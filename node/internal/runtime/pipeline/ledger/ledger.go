@@ -1,5 +1,5 @@
 // Package ledger accounts for the records of integrations: the progress of each run, its counts, its business
-// keys and its rejected records. It implements the host operations integration.*.
+// keys and its rejected records. It implements [store.Store] on the ODB.
 package ledger
 
 import (

@@ -18,6 +18,8 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/platform/resumable"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
@@ -77,7 +79,7 @@ func (r *rig) restart() {
 		Messages:    func() *messagelog.Log { return messages }, Snapshot: func() *odb.Snapshot { return &odb.Snapshot{} },
 		ODBDown: func() bool { return r.down }, Alone: func() bool { return false }, Now: func() time.Time { return r.now },
 	})
-	host, err := service.NewHost(r.ledger.Operations())
+	host, err := service.NewHost()
 	r.must(err)
 	registry := service.NewRegistry()
 	prepared, err := service.Prepare(service.Compiled("test", r))
@@ -87,33 +89,31 @@ func (r *rig) restart() {
 }
 
 type result struct {
-	begun
+	store.Begun
 	marked int
 	err    error
 }
 
 // attempt begins a run, asks which of the IDs in probe are marked, and sends the commits.
-func (r *rig) attempt(c *service.Call, control *resumable.Run, probe []markList, commits ...commitArgs) (out result) {
+func (r *rig) attempt(c *service.Call, control *resumable.Run, probe []store.Marks, commits ...store.Commit) (out result) {
 	r.handle = func(ctx context.Context, c *service.Call) (err error) {
-		op := func(name string, args, into any) {
-			text, encodeErr := json.Marshal(args)
-			if r.must(encodeErr); err != nil {
-				return
-			}
-			if text, err = c.Host(ctx, "integration."+name, text); err == nil {
-				r.must(json.Unmarshal(text, into))
-			}
+		s := r.ledger.Store(ctx, c)
+		if out.Begun, err = s.Begin(store.Start{Name: "stock"}); err != nil {
+			return err
 		}
-		op("begin", map[string]string{"name": "stock"}, &out.begun)
 		for _, list := range probe {
-			var found []int
-			op("marked", list, &found)
+			found, err := s.Marked(list)
+			if err != nil {
+				return err
+			}
 			out.marked += len(found)
 		}
 		for _, commit := range commits {
-			op("commit", commit, new(any))
+			if err := s.Commit(commit); err != nil {
+				return err
+			}
 		}
-		return err
+		return nil
 	}
 	c.Service, c.CID = "stock.run", "cid"
 	_, out.err = r.invoker.Invoke(resumable.With(r.t.Context(), c, control), c)
@@ -126,12 +126,12 @@ func (r *rig) entries() int {
 	return len(all)
 }
 
-func ids(from, to uint64) []markList {
-	list := markList{Scope: "records/a"}
+func ids(from, to uint64) []store.Marks {
+	list := store.Marks{Scope: "records/a"}
 	for i := from; i < to; i++ {
 		list.IDs = append(list.IDs, base64.RawURLEncoding.EncodeToString(binary.LittleEndian.AppendUint64(nil, i)))
 	}
-	return []markList{list}
+	return []store.Marks{list}
 }
 
 func (r *rig) message(id string) *service.Call {
@@ -151,7 +151,7 @@ func resent(c *service.Call) *service.Call {
 
 func TestProgressOfAFailedFileIsRetained(t *testing.T) {
 	r := newRig(t)
-	r.must(r.attempt(r.file("a.csv/1", 1), nil, nil, commitArgs{Marks: ids(0, 3)}).err)
+	r.must(r.attempt(r.file("a.csv/1", 1), nil, nil, store.Commit{Marks: ids(0, 3)}).err)
 	r.restart()
 	r.now = r.now.Add(2 * keepUnfinished)
 	r.must(r.ledger.pruneCursor(t.Context(), progressCursor("stock"), func(h *header) bool { return h.FileMessage == "a.csv/1" }))
@@ -162,9 +162,9 @@ func TestProgressOfAFailedFileIsRetained(t *testing.T) {
 
 func TestMarksArePackedAndPruned(t *testing.T) {
 	r := newRig(t)
-	commits := []commitArgs{{Marks: ids(300, 70_000)}}
+	commits := []store.Commit{{Marks: ids(300, 70_000)}}
 	for i := range uint64(100) {
-		commits = append(commits, commitArgs{Marks: ids(3*i, 3*i+3)})
+		commits = append(commits, store.Commit{Marks: ids(3*i, 3*i+3)})
 	}
 	first := r.attempt(r.message("1"), nil, nil, commits...)
 	r.must(first.err)
@@ -179,8 +179,8 @@ func TestMarksArePackedAndPruned(t *testing.T) {
 	}
 	prune(keepUnfinished-time.Hour, false, 5)
 	prune(keepUnfinished, true, 5)
-	got := r.attempt(r.message("1"), nil, ids(0, 70_100), commitArgs{End: &ending{}})
-	if got.Run != first.Run || !got.Time.Equal(first.Time) || !got.Resumed || got.marked != 70_000 {
+	got := r.attempt(r.message("1"), nil, ids(0, 70_100), store.Commit{End: &store.End{}})
+	if got.Run != first.Run || got.Time != first.Time || !got.Resumed || got.marked != 70_000 {
 		t.Fatalf("got %+v after %+v", got, first)
 	}
 	prune(time.Minute, false, 5)
@@ -189,13 +189,13 @@ func TestMarksArePackedAndPruned(t *testing.T) {
 
 func TestWhichDeliveriesContinueARun(t *testing.T) {
 	r := newRig(t)
-	progress, done := commitArgs{Marks: ids(0, 2)}, commitArgs{Marks: ids(0, 2), End: &ending{}}
+	progress, done := store.Commit{Marks: ids(0, 2)}, store.Commit{Marks: ids(0, 2), End: &store.End{}}
 	last := r.attempt(r.file("a/1", 1), nil, nil, progress)
 	for _, step := range []struct {
 		name      string
 		call      *service.Call
 		control   *resumable.Run
-		commit    commitArgs
+		commit    store.Commit
 		continues bool
 	}{
 		{"corrected in place", resent(r.file("a/1", 2)), nil, progress, true},
@@ -221,10 +221,10 @@ func TestWhichDeliveriesContinueARun(t *testing.T) {
 func TestOnlyGettingFurtherIsProgress(t *testing.T) {
 	r, control := newRig(t), &resumable.Run{}
 	for i, step := range []struct {
-		marks []markList
+		marks []store.Marks
 		want  bool
 	}{{ids(0, 2), true}, {ids(0, 2), false}, {ids(0, 3), true}, {ids(2, 5), false}} {
-		if r.must(r.attempt(r.message("1"), control, step.marks, commitArgs{Marks: step.marks}).err); control.TakeProgress() != step.want {
+		if r.must(r.attempt(r.message("1"), control, step.marks, store.Commit{Marks: step.marks}).err); control.TakeProgress() != step.want {
 			t.Errorf("attempt %d: want the progress %t", i, step.want)
 		}
 	}
@@ -233,12 +233,12 @@ func TestOnlyGettingFurtherIsProgress(t *testing.T) {
 func TestWithoutTheODB(t *testing.T) {
 	r := newRig(t)
 	for _, r.down = range []bool{false, true} {
-		r.must(r.attempt(r.message(strconv.FormatBool(r.down)), nil, nil, commitArgs{Marks: ids(0, 2), Counts: &integrationapi.Counts{Written: 1}, End: &ending{}}).err)
+		r.must(r.attempt(r.message(strconv.FormatBool(r.down)), nil, nil, store.Commit{Marks: ids(0, 2), Counts: &store.Counts{Written: 1}, End: &store.End{}}).err)
 	}
 	if r.writes.Load() > 0 {
 		t.Errorf("single deliveries caused %d writes", r.writes.Load())
 	}
-	commit := commitArgs{Marks: ids(0, 2), Rejected: []rejection{{ID: "x", Record: []byte("{}")}}}
+	commit := store.Commit{Marks: ids(0, 2), Rejected: []store.Rejection{{ID: "x", Record: value.Of()}}}
 	for _, begins := range []bool{true, false} {
 		if got := r.attempt(r.message("several"), nil, nil, commit); service.AsError(got.err).Fault().Code != service.CodeBusy || (got.Run != "") != begins {
 			t.Fatalf("got %+v", got)
@@ -268,7 +268,7 @@ func TestAttemptsOutliveTheDeletion(t *testing.T) {
 	other := r.ledger
 	r.restart()
 	r.must(other.Forget(t.Context(), "stock", 2))
-	commit := commitArgs{Marks: ids(0, 1000), Counts: &integrationapi.Counts{Written: 2}, Rejected: []rejection{{ID: "x", Record: []byte("{}"), Missing: []string{"qty"}}}}
+	commit := store.Commit{Marks: ids(0, 1000), Counts: &store.Counts{Written: 2}, Rejected: []store.Rejection{{ID: "x", Record: value.Of(), Problem: store.Problem{Missing: []string{"qty"}}}}}
 	r.must(r.attempt(r.file("old", 1), nil, nil, commit).err)
 	r.ledger.store(t.Context(), testkit.Patience)
 	r.wantForgotten()
@@ -290,12 +290,12 @@ func TestLimitOfRejections(t *testing.T) {
 	r := newRig(t)
 	r.must(r.ledger.write(t.Context(), progressCursor("stock"), []odb.CursorEntry{entryOf(headerID(digest("stock", "", "1")), header{ID: newRunID(), Rejected: MaxRejected - 1})}))
 	for _, step := range [][2]string{{"a", ""}, {"a", ""}, {"b", "too_many_rejected"}} {
-		got := r.attempt(r.message("1"), nil, nil, commitArgs{Rejected: []rejection{{ID: step[0]}}})
+		got := r.attempt(r.message("1"), nil, nil, store.Commit{Rejected: []store.Rejection{{ID: step[0]}}})
 		if service.AsError(got.err).Fault().Code != step[1] {
 			t.Errorf("%v: got %v", step, got.err)
 		}
 	}
-	if got := r.attempt(r.message("2"), nil, []markList{{IDs: []string{"AAAA"}}}); service.AsError(got.err).Fault().Code != service.CodeArguments {
+	if got := r.attempt(r.message("2"), nil, []store.Marks{{IDs: []string{"AAAA"}}}); service.AsError(got.err).Fault().Code != service.CodeArguments {
 		t.Errorf("a short mark: got %v", got.err)
 	}
 }
@@ -340,17 +340,15 @@ func TestOverlappingRepeatFindsTheMarks(t *testing.T) {
 	var delivered atomic.Int32
 	var started, all sync.WaitGroup
 	started.Add(calls)
-	probe, _ := json.Marshal(ids(0, 1)[0])
-	end, _ := json.Marshal(commitArgs{Marks: ids(0, 1), End: &ending{Once: true}})
 	r.handle = func(ctx context.Context, c *service.Call) error {
 		started.Done()
-		_, err := c.Host(ctx, "integration.begin", []byte(`{"name":"stock"}`))
+		_, err := r.ledger.Store(ctx, c).Begin(store.Start{Name: "stock"})
 		started.Wait()
-		found, probeErr := c.Host(ctx, "integration.marked", probe)
-		if string(found) == "[]" {
+		found, probeErr := r.ledger.Store(ctx, c).Marked(ids(0, 1)[0])
+		if len(found) == 0 {
 			delivered.Add(1)
 		}
-		_, endErr := c.Host(ctx, "integration.commit", end)
+		endErr := r.ledger.Store(ctx, c).Commit(store.Commit{Marks: ids(0, 1), End: &store.End{Once: true}})
 		return errors.Join(err, probeErr, endErr)
 	}
 	for range calls {
@@ -370,13 +368,11 @@ func TestOverlappingRepeatFindsTheMarks(t *testing.T) {
 func TestDeletionStopsAJobsRun(t *testing.T) {
 	r := newRig(t)
 	r.handle = func(ctx context.Context, c *service.Call) error {
-		_, err := c.Host(ctx, "integration.begin", []byte(`{"name":"stock"}`))
+		_, err := r.ledger.Store(ctx, c).Begin(store.Start{Name: "stock"})
 		r.must(err)
-		_, err = c.Host(ctx, "integration.commit", []byte(`{"marks":[{"scope":"a","ids":["AAAAAAAAAAA"]}]}`))
-		r.must(err)
+		r.must(r.ledger.Store(ctx, c).Commit(store.Commit{Marks: ids(0, 1)}))
 		r.ledger.Apply(ctx, &odb.Snapshot{})
-		_, err = c.Host(ctx, "integration.commit", []byte(`{}`))
-		return err
+		return r.ledger.Store(ctx, c).Commit(store.Commit{})
 	}
 	c, control := &service.Call{Service: "stock.run", Job: &service.Job{Run: "1"}}, &resumable.Run{}
 	_, err := r.invoker.Invoke(resumable.With(t.Context(), c, control), c)

@@ -2,11 +2,10 @@ package ledger
 
 import (
 	"context"
-	"encoding/json"
 
 	"signalbox.internal/node/internal/runtime/mails"
 	"signalbox.internal/node/internal/runtime/outcomes"
-	"signalbox.internal/node/service"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/trace"
 )
 
@@ -27,7 +26,7 @@ func (l *Ledger) mailRun(a *attempt) outcomes.Run {
 }
 
 // linkMails makes the new rejections wait for their incomplete mails, and returns their correlation IDs by ID.
-func (a *attempt) linkMails(ctx context.Context, rejected []rejection) (map[string]string, error) {
+func (a *attempt) linkMails(ctx context.Context, rejected []store.Rejection) (map[string]string, error) {
 	cids := map[string]string{}
 	for _, r := range rejected {
 		if r.Mail == "" || a.claim != nil && r.ID == a.claim.Record.ID {
@@ -39,28 +38,4 @@ func (a *attempt) linkMails(ctx context.Context, rejected []rejection) (map[stri
 		}
 	}
 	return cids, nil
-}
-
-func mailed(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
-	var in struct {
-		MessageID string `json:"message_id"`
-	}
-	if err := service.DecodeArgs("integration.mailed", args, &in); err != nil {
-		return nil, err
-	}
-	return mails.Of(c).Mailed(ctx, in.MessageID)
-}
-
-func hasUnknownMail(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
-	var in struct {
-		Connection string `json:"connection"`
-	}
-	if err := service.DecodeArgs("integration.hasUnknownMail", args, &in); err != nil {
-		return nil, err
-	}
-	found, err := mails.Of(c).HasUnknown(ctx, c.Service, in.Connection)
-	if err != nil {
-		return nil, unavailable(err)
-	}
-	return found, nil
 }

@@ -2,13 +2,12 @@ package ledger
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"time"
 
-	"signalbox.internal/node/internal/payload/recordops"
 	"signalbox.internal/node/internal/runtime/pipeline/memory"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -34,29 +33,6 @@ func (l *Ledger) latest() *odb.Snapshot {
 	return l.cfg.Snapshot()
 }
 
-// memoryOperation returns an operation that works on the memory of the call's attempt. The SDK's changed.ts documents
-// the arguments.
-func memoryOperation[A any](l *Ledger, do func(context.Context, *attempt, A) (any, error)) service.Operation {
-	return func(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
-		var in A
-		if err := service.DecodeArgs("integration", args, &in); err != nil {
-			return nil, err
-		}
-		a, err := l.attemptOf(c)
-		if err != nil {
-			return nil, err
-		}
-		if err := l.beginMemory(ctx, a); err != nil {
-			return nil, err
-		}
-		out, err := do(ctx, a, in)
-		if err != nil {
-			return nil, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "cannot read or store the keys that the integration remembers: %v", err)
-		}
-		return out, nil
-	}
-}
-
 func (l *Ledger) beginMemory(ctx context.Context, a *attempt) error {
 	if a.memory != nil {
 		return nil
@@ -75,22 +51,14 @@ func (l *Ledger) beginMemory(ctx context.Context, a *attempt) error {
 	return nil
 }
 
-type compareArgs struct {
-	Digests     []byte       `json:"digests"`
-	ForgetAfter odb.Duration `json:"forgetAfter"`
-	Postpone    bool         `json:"postpone"` // integration.storeClaims follows
-	Fields      string       `json:"fields"`
-	Former      [][]byte     `json:"former"`   // like Digests, for each of the former fields
-	FormerOf    []int        `json:"formerOf"` // the indexes of the records in each
-}
-
-func (in compareArgs) records() (records []memory.Record) {
-	for key, values := range recordops.Digests(in.Digests) {
+func recordsOf(in store.Comparison) []memory.Record {
+	records := make([]memory.Record, 0, len(in.Digests)/store.DigestsSize)
+	for key, values := range store.Digests(in.Digests) {
 		records = append(records, memory.Record{Key: key, Values: values})
 	}
 	for _, digests := range in.Former {
 		owners := in.FormerOf
-		for _, values := range recordops.Digests(digests) {
+		for _, values := range store.Digests(digests) {
 			if len(owners) == 0 || owners[0] < 0 || owners[0] >= len(records) {
 				break
 			}
@@ -101,16 +69,16 @@ func (in compareArgs) records() (records []memory.Record) {
 	return records
 }
 
-func (l *Ledger) compare(ctx context.Context, a *attempt, in compareArgs) (any, error) {
+func (l *Ledger) compare(ctx context.Context, a *attempt, in store.Comparison, forgetAfter time.Duration) (store.Compared, error) {
 	if l.cfg.ODBDown() {
-		return nil, errODBDown
+		return store.Compared{}, errODBDown
 	}
-	if in.ForgetAfter > 0 && a.compared == 0 {
+	if forgetAfter > 0 && a.compared == 0 {
 		a.mu.Lock()
-		a.memory.ForgetBefore(a.Started.Add(-in.ForgetAfter.Std())) // the same in each attempt of the run
+		a.memory.ForgetBefore(a.Started.Add(-forgetAfter)) // the same in each attempt of the run
 		a.mu.Unlock()
 	}
-	records := in.records()
+	records := recordsOf(in)
 	a.memory.Fields = in.Fields
 	out, err := a.memory.Compare(ctx, records)
 	if len(out.Former) > 0 {
@@ -128,59 +96,39 @@ func (l *Ledger) compare(ctx context.Context, a *attempt, in compareArgs) (any, 
 	return out, err
 }
 
-func storeClaims(ctx context.Context, a *attempt, _ struct{}) (any, error) {
-	return nil, a.memory.StoreClaims(ctx)
-}
-
-type rememberArgs struct {
-	Undelivered []int `json:"undelivered"`
-	Resumed     []int `json:"resumed"`
-	Confirm     bool  `json:"confirm"`
-	End         bool  `json:"end"`
-	Mirrored    bool  `json:"mirrored"`
-}
-
-func remember(ctx context.Context, a *attempt, in rememberArgs) (any, error) {
+func (a *attempt) remember(ctx context.Context, in store.Remembered) error {
 	a.memory.Withhold(in.Undelivered, in.Resumed)
 	if in.Confirm {
 		a.memory.Confirm()
 	}
 	if in.Mirrored {
 		if err := a.memory.ForgetRows(ctx); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	if in.End {
-		return nil, a.memory.Close(ctx)
+		return a.memory.Close(ctx)
 	}
-	return nil, nil
+	return nil
 }
 
-func forgetKeys(ctx context.Context, a *attempt, in compareArgs) (any, error) {
+func (a *attempt) forgetKeys(ctx context.Context, digests []byte) error {
 	var keys []uint64
-	for key := range recordops.Digests(in.Digests) {
+	for key := range store.Digests(digests) {
 		keys = append(keys, key)
 	}
-	return nil, a.memory.Forget(ctx, keys)
+	return a.memory.Forget(ctx, keys)
 }
 
-type noteRowsArgs struct {
-	Digests []byte `json:"digests"`
-	Written int    `json:"written"` // the number of the first ones
-}
-
-func noteRows(ctx context.Context, a *attempt, in noteRowsArgs) (any, error) {
+// noteRows gets the number of the first rows, which are about to be written.
+func (a *attempt) noteRows(ctx context.Context, digests []byte, count int) ([]int, error) {
 	var written, unchanged []memory.RowUse
-	for row, key := range recordops.Digests(in.Digests) {
-		if len(written) < in.Written {
+	for row, key := range store.Digests(digests) {
+		if len(written) < count {
 			written = append(written, memory.RowUse{Row: row, Key: key})
 		} else {
 			unchanged = append(unchanged, memory.RowUse{Row: row, Key: key})
 		}
 	}
 	return a.memory.NoteRows(ctx, written, unchanged)
-}
-
-func forgetAbsent(ctx context.Context, a *attempt, _ struct{}) (any, error) {
-	return nil, a.memory.ForgetAbsent(ctx)
 }

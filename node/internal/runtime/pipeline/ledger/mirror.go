@@ -6,6 +6,7 @@ import (
 	"maps"
 
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
 )
@@ -18,54 +19,14 @@ type mirrorRun struct {
 	ends lineEnds // of the text that it has read
 }
 
-// mirrorArgs has one of its fields. The SDK's mirrorcall.ts documents them.
-type mirrorArgs struct {
-	Start   bool      `json:"start"`
-	Write   rowCounts `json:"write"`
-	End     *textEnd  `json:"end"`
-	Check   *evidence `json:"check"`
-	Removed bool      `json:"removed"`
-
-	Conflicting []string `json:"conflicting"` // with Removed
-}
-
-type mirrorStart struct {
-	MayRemove bool `json:"mayRemove"`
-	Counted   bool `json:"counted"`   // an earlier attempt has reported the rows before the first write
-	Overtaken bool `json:"overtaken"` // see [mirrorState.hasOvertaken]
-}
-
-// mirror implements integration.mirror.
-func (l *Ledger) mirror(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
-	var in mirrorArgs
-	if err := service.DecodeArgs("integration.mirror", args, &in); err != nil {
-		return nil, err
-	}
-	a, err := l.attemptOf(c)
-	switch {
-	case err != nil:
-		return nil, err
-	case in.Start:
-		out, err := l.startMirror(ctx, a)
-		if err == nil && !out.MayRemove {
-			err = l.notePartialWrite(ctx, a)
-		}
-		return out, err
-	case in.End != nil:
-		return nil, l.checkEnd(ctx, a, *in.End)
-	case a.mirror == nil:
-		return nil, invalidArgs("integration.mirror: the run has not started to mirror")
-	case in.Check != nil:
-		return l.checkRemoval(ctx, a, *in.Check)
-	case in.Removed:
-		return nil, l.updateMirrorOf(ctx, a, func(s *mirrorState) {
-			s.endQuestion()
-			s.endNotice()
-			s.Baseline = nil
-			s.Ends, s.Conflicting = a.mirror.ends, in.Conflicting
-		})
-	}
-	return l.noteWrite(ctx, a, in.Write)
+// noteRemoved ends a removal.
+func (l *Ledger) noteRemoved(ctx context.Context, a *attempt, conflicting []string) error {
+	return l.updateMirrorOf(ctx, a, func(s *mirrorState) {
+		s.endQuestion()
+		s.endNotice()
+		s.Baseline = nil
+		s.Ends, s.Conflicting = a.mirror.ends, conflicting
+	})
 }
 
 func (l *Ledger) updateMirrorOf(ctx context.Context, a *attempt, change func(*mirrorState)) error {
@@ -87,7 +48,7 @@ func (l *Ledger) withhold(ctx context.Context, a *attempt, why integrationapi.No
 }
 
 // startMirror decides whether a run may remove rows.
-func (l *Ledger) startMirror(ctx context.Context, a *attempt) (out mirrorStart, err error) {
+func (l *Ledger) startMirror(ctx context.Context, a *attempt) (out store.MirrorStart, err error) {
 	if a.claim != nil {
 		return out, nil
 	}

@@ -18,7 +18,7 @@ const (
 	maxDiscardAttempts = 10
 )
 
-// rowCounts are numbers of rows, by the SDK's ID of a table.
+// rowCounts are numbers of rows, by the ID of a table.
 type rowCounts map[string]int64
 
 // mirrorState is what the runs of an integration with a mirrored table know of each other.

@@ -3,34 +3,11 @@ package ledger
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"math"
 	"slices"
 	"time"
 
-	"signalbox.internal/node/internal/payload/recordops"
-	"signalbox.internal/node/internal/runtime/pipeline/memory"
-	"signalbox.internal/node/service"
-)
-
-// The types of the arguments and results are documented in the SDK's ledger.ts.
-type (
-	tableKeys struct {
-		Table string   `json:"table"`
-		Keys  []string `json:"keys"`
-		Lines []uint32 `json:"lines"`
-		After int64    `json:"after"`
-
-		Claims [][]int `json:"claims"`
-	}
-	outdatedKeys struct {
-		Indexes   []int `json:"indexes"`
-		Uncertain bool  `json:"uncertain,omitempty"`
-	}
-	outdatedCount struct {
-		Records   int64 `json:"records"`
-		Uncertain bool  `json:"uncertain"`
-	}
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 )
 
 // allKeys is the key that an input writes if it replaces a whole table.
@@ -45,7 +22,7 @@ func (a *attempt) newAge() int64 {
 }
 
 // placeInput determines the age of an attempt's input, and which later input it must not overwrite.
-func (l *Ledger) placeInput(ctx context.Context, a *attempt, out *begun) error {
+func (l *Ledger) placeInput(ctx context.Context, a *attempt, out *store.Begun) error {
 	a.setAge()
 	a.beginReplay(out)
 	if err := l.checkRestoredInput(ctx, a); err != nil {
@@ -96,9 +73,9 @@ func (a *attempt) spareNewerValues() {
 	}
 }
 
-// beginWrites waits for the earlier attempts, unless the SDK will name its keys first. It decides whether
+// beginWrites waits for the earlier attempts, unless the run will name its keys first. It decides whether
 // the attempt logs and compares the keys that it writes.
-func (l *Ledger) beginWrites(ctx context.Context, a *attempt, out *begun) error {
+func (l *Ledger) beginWrites(ctx context.Context, a *attempt, out *store.Begun) error {
 	if a.turn == nil {
 		return nil
 	}
@@ -124,13 +101,13 @@ func (l *Ledger) beginWrites(ctx context.Context, a *attempt, out *begun) error 
 	switch resend := a.control.Resend; {
 	case !a.isRepeated:
 	case resend != nil && !resend.SkipOutdated:
-		out.Outdated = "count"
+		out.Outdated = store.OutdatedCount
 	case resend != nil || a.Done:
-		out.Outdated = "hold"
+		out.Outdated = store.OutdatedHold
 	default: // comparing keys would slow each file that is merely resumed
 		err := l.withWrites(ctx, a.integration, func(log *loadedWrites) {
 			if log.latest > a.read.UnixMicro() {
-				out.Outdated = "hold"
+				out.Outdated = store.OutdatedHold
 			}
 		})
 		if err != nil {
@@ -160,22 +137,24 @@ func (a *attempt) noteWritten() {
 	}
 }
 
+func lineOf(line int) uint32 { return uint32(max(line, 0)) } //nolint:gosec // no input has that many lines
+
 // positionOf returns the position of a record of the attempt's input.
 func (a *attempt) positionOf(line uint32) position {
 	if a.claim != nil {
-		line = uint32(max(a.claim.Record.Line, 0)) //nolint:gosec // no input has that many lines
+		line = lineOf(a.claim.Record.Line)
 	}
 	return position{a.read.UnixMicro(), line}
 }
 
 // logWrites handles the part of a commit that concerns outdated records.
-func (l *Ledger) logWrites(ctx context.Context, a *attempt, in commitArgs) {
+func (l *Ledger) logWrites(ctx context.Context, a *attempt, in store.Commit) {
 	if resend := a.control.Resend; resend != nil && in.Outdated != nil {
-		resend.Outdated.Store(in.Outdated.Records)
+		resend.Outdated.Store(int64(in.Outdated.Records))
 		resend.Uncertain.Store(in.Outdated.Uncertain)
 		a.HasHeld = a.HasHeld || !a.lacksWrites
 	}
-	if len(in.Rejected) > 0 || in.End != nil && in.End.Error != nil && a.call.Job == nil {
+	if len(in.Rejected) > 0 || in.End != nil && in.End.Failed && a.call.Job == nil {
 		l.startWatch(ctx, a)
 	}
 	if !a.watched || len(in.Written) == 0 {
@@ -184,22 +163,21 @@ func (l *Ledger) logWrites(ctx context.Context, a *attempt, in commitArgs) {
 	written := writes{}
 	for _, table := range in.Written {
 		for i, key := range table.Keys[:min(len(table.Keys), len(table.Lines))] {
-			written.add(keyDigest(table.Table, key), position{a.writeAge(), a.positionOf(table.Lines[i]).line})
+			written.add(keyDigest(table.Table, key), position{a.writeAge(), a.positionOf(lineOf(table.Lines[i])).line})
 		}
 	}
 	l.log(ctx, a, written)
 }
 
 // compareAndLog is [Ledger.compare]. A record that it skips is as new as one that is written, so its key is logged too.
-func (l *Ledger) compareAndLog(ctx context.Context, a *attempt, in compareArgs) (any, error) {
-	out, err := l.compare(ctx, a, in)
-	compared, ok := out.(memory.Comparison)
-	if err != nil || !ok || !a.watched {
+func (l *Ledger) compareAndLog(ctx context.Context, a *attempt, in store.Comparison, forgetAfter time.Duration) (store.Compared, error) {
+	out, err := l.compare(ctx, a, in, forgetAfter)
+	if err != nil || !a.watched {
 		return out, err
 	}
 	skipped, index := writes{}, 0
-	for key := range recordops.Digests(in.Digests) {
-		if _, hasPassed := slices.BinarySearch(compared.Passed, index); !hasPassed {
+	for key := range store.Digests(in.Digests) {
+		if _, hasPassed := slices.BinarySearch(out.Passed, index); !hasPassed {
 			skipped.add(key, position{micros: a.writeAge()})
 		}
 		index++
@@ -216,29 +194,20 @@ func (l *Ledger) log(ctx context.Context, a *attempt, written writes) {
 }
 
 // outdated finds the keys that input after the attempt's own has written.
-func (l *Ledger) outdated(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
-	var in tableKeys
-	if err := service.DecodeArgs("integration.outdated", args, &in); err != nil {
-		return nil, err
-	}
-	a, err := l.attemptOf(c)
-	if err != nil {
-		return nil, err
-	}
+func (l *Ledger) outdated(ctx context.Context, a *attempt, in store.TableKeys, after int64) (out store.Outdated, err error) {
 	if a.replay() != nil {
 		return l.outdatedInReplay(ctx, a, in)
 	}
 	own := a.positionOf(math.MaxUint32) // the records of one message do not outdate each other
-	own.micros = cmp.Or(in.After, own.micros)
-	out := outdatedKeys{Indexes: []int{}}
+	own.micros = cmp.Or(after, own.micros)
 	if !a.watched {
 		last, _, err := l.lastWriter(ctx, a.integration, a.ID)
 		if err != nil {
-			return nil, unavailable(err)
+			return out, unavailable(err)
 		}
 		out.Uncertain = last.UnixMicro() > own.micros
 	}
-	out.Uncertain = out.Uncertain || a.lacksWrites && in.After == 0
+	out.Uncertain = out.Uncertain || a.lacksWrites && after == 0
 	err = l.withWrites(ctx, a.integration, func(log *loadedWrites) {
 		isLater := func(key uint64) bool { return log.writes[key].compare(own) > 0 && log.writes[key].micros != a.LateAge }
 		out.Uncertain = out.Uncertain || isLater(unknownKey) && log.writes[unknownKey].micros > a.replayedThrough().UnixMicro()
@@ -251,7 +220,7 @@ func (l *Ledger) outdated(ctx context.Context, c *service.Call, args json.RawMes
 		}
 	})
 	if err != nil {
-		return nil, unavailable(err)
+		return out, unavailable(err)
 	}
 	return out, nil
 }

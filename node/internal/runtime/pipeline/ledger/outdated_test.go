@@ -2,39 +2,33 @@ package ledger
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
 	"time"
 
 	"signalbox.internal/node/internal/platform/resumable"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
-	"signalbox.internal/node/wire/integrationapi"
 )
 
 // process runs a file of an integration that writes by key. It compares keys if the file is resent.
-func (r *rig) process(name string, resend *resumable.Resend, end ending, keys ...string) (found outdatedKeys) {
+func (r *rig) process(name string, resend *resumable.Resend, end store.End, keys ...string) (found store.Outdated) {
 	r.t.Helper()
 	r.now = r.now.Add(time.Minute)
-	table := tableKeys{Table: "t", Keys: keys, Lines: make([]uint32, len(keys))}
+	table := store.TableKeys{Table: "t", Keys: keys, Lines: make([]int, len(keys))}
 	r.handle = func(ctx context.Context, c *service.Call) error {
-		call := func(op string, args, into any) {
-			text, err := json.Marshal(args)
-			r.must(err)
-			text, err = c.Host(ctx, "integration."+op, text)
-			r.must(err)
-			r.must(json.Unmarshal(text, into))
-		}
-		call("begin", beginArgs{Name: "stock", Overwrites: true}, new(any))
-		commit := commitArgs{End: &end}
+		s := r.ledger.Store(ctx, c)
+		_, err := s.Begin(store.Start{Name: "stock", Overwrites: true})
+		r.must(err)
+		commit := store.Commit{End: &end}
 		if resend != nil {
-			call("outdated", table, &found)
-		} else if end.Error == nil {
-			commit.Written, commit.Counts = []tableKeys{table}, &integrationapi.Counts{Written: int64(len(keys))}
+			found, err = s.Outdated(table, 0)
+			r.must(err)
+		} else if !end.Failed {
+			commit.Written, commit.Counts = []store.TableKeys{table}, &store.Counts{Written: len(keys)}
 		}
-		call("commit", commit, new(any))
-		return nil
+		return s.Commit(commit)
 	}
 	c := r.message(name)
 	c.Service, c.CID, c.Message.Meta = "stock.run", "cid", map[string]any{"file": map[string]any{"name": name}}
@@ -43,13 +37,13 @@ func (r *rig) process(name string, resend *resumable.Resend, end ending, keys ..
 	return found
 }
 
-func (r *rig) loadFile(name string, keys ...string) { r.process(name, nil, ending{}, keys...) }
+func (r *rig) loadFile(name string, keys ...string) { r.process(name, nil, store.End{}, keys...) }
 
-func (r *rig) failFile(name string) { r.process(name, nil, ending{Error: new("failed")}) }
+func (r *rig) failFile(name string) { r.process(name, nil, store.End{Failed: true, Error: "failed"}) }
 
 func (r *rig) wantOutdated(name, want string, keys ...string) {
 	r.t.Helper()
-	if got := fmt.Sprint(r.process(name, &resumable.Resend{SkipOutdated: true}, ending{Error: new("held")}, keys...)); got != want {
+	if got := fmt.Sprint(r.process(name, &resumable.Resend{SkipOutdated: true}, store.End{Failed: true, Error: "held"}, keys...)); got != want {
 		r.t.Errorf("%s: got the outdated keys %s; want %s", name, got, want)
 	}
 }
@@ -99,11 +93,11 @@ func TestCompactionRetainsTheLatestKeys(t *testing.T) {
 	r.wantOutdated("3", "{[1] false}", "a", "c")
 }
 
-// interrupt runs a file whose call ends before its first commit, and returns the error of integration.begin.
+// interrupt runs a file whose call ends before its first commit, and returns the error of Begin.
 func (r *rig) interrupt(name string, resend *resumable.Resend) (failure error) {
 	r.now = r.now.Add(time.Minute)
 	r.handle = func(ctx context.Context, c *service.Call) error {
-		_, failure = c.Host(ctx, "integration.begin", []byte(`{"name": "stock", "overwrites": true}`))
+		_, failure = r.ledger.Store(ctx, c).Begin(store.Start{Name: "stock", Overwrites: true})
 		return nil
 	}
 	c := r.message(name)

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
@@ -97,7 +99,23 @@ type header struct {
 
 	Checksum string `json:"checksum,omitempty"` // of a file's content, if it is known
 
-	Targets json.RawMessage `json:"targets,omitempty"` // to which the marks refer; only the SDK reads them
+	Targets json.RawMessage `json:"targets,omitempty"` // to which the marks refer; see [decodeTargets]
+}
+
+// encodeTargets returns nil for nil.
+func encodeTargets(targets []*store.Identity) (json.RawMessage, error) {
+	if targets == nil {
+		return nil, nil
+	}
+	return value.Marshal(targets)
+}
+
+// decodeTargets returns a copy that the run may change.
+func decodeTargets(stored json.RawMessage) (targets []*store.Identity, err error) {
+	if len(stored) > 0 {
+		err = value.Unmarshal(stored, &targets)
+	}
+	return targets, err
 }
 
 func (h *header) hasMarks() bool { return h.Chunks > 0 || h.Tail.size() > 0 }

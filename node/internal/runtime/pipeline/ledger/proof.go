@@ -3,6 +3,7 @@ package ledger
 import (
 	"slices"
 
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/wire/integrationapi"
 )
 
@@ -15,34 +16,15 @@ const (
 
 // evidence is what an attempt has found out about its input, and about the mirrored tables of one connection.
 type evidence struct {
-	Defect *integrationapi.NotRemoved `json:"defect"` // why the input may be incomplete; Tables is then empty
-	Tables []absentRows               `json:"tables"`
-}
-
-// absentRows are the rows of a mirrored table that match no key of the input.
-type absentRows struct {
-	ID         string   `json:"id"`
-	Table      string   `json:"table"`
-	Absent     int64    `json:"absent"`
-	MaxRemoved *int64   `json:"maxRemoved"` // in percent
-	Examples   []string `json:"examples"`
-	Digest     string   `json:"digest"` // of their keys
-	Doubt      string   `json:"doubt"`  // an uncertain sign that the input lacks records, so any removal needs a confirmation
-
-	// The first keys that match no row, of the records that the table has accepted, and of the others.
-	Written   *unmatchedKey `json:"written"`
-	Unwritten *unmatchedKey `json:"unwritten"`
-}
-
-type unmatchedKey struct {
-	Line int `json:"line"` // 0 if it is unknown
+	Defect *integrationapi.NotRemoved // why the input may be incomplete; Tables is then empty
+	Tables []store.AbsentRows
 }
 
 // verdict permits a removal only if it is zero.
 type verdict struct {
 	withheld  *integrationapi.NotRemoved
-	overtaken bool        // another run has written since this one began to
-	ask       *absentRows // a user must confirm these
+	overtaken bool              // another run has written since this one began to
+	ask       *store.AbsentRows // a user must confirm these
 }
 
 // judge decides whether a run may remove rows. That needs a complete input, which is still the latest one, and a row
@@ -67,9 +49,9 @@ func (s *mirrorState) judge(run string, e evidence) verdict {
 
 // unmatchedKeyOf returns a key whose row may be among the absent ones, because the table stores it in another form.
 // A rejected record without a row is usually new, so it counts only after such a written key.
-func (s *mirrorState) unmatchedKeyOf(t absentRows) *unmatchedKey {
+func (s *mirrorState) unmatchedKeyOf(t store.AbsentRows) *store.UnmatchedKey {
 	switch {
-	case t.Absent == 0:
+	case int64(t.Absent) == 0:
 		return nil
 	case t.Written == nil && s.MayAlterKeys:
 		return t.Unwritten
@@ -77,25 +59,25 @@ func (s *mirrorState) unmatchedKeyOf(t absentRows) *unmatchedKey {
 	return t.Written
 }
 
-func (s *mirrorState) needsConfirmation(t absentRows) bool {
+func (s *mirrorState) needsConfirmation(t store.AbsentRows) bool {
 	rows, known := s.Baseline[t.ID]
 	if !known {
 		rows = s.Latest.Rows[t.ID]
 	}
-	exceeds := func(percent int64) bool { return percent < 100 && t.Absent*100 > rows*percent }
+	exceeds := func(percent int64) bool { return percent < 100 && int64(t.Absent)*100 > rows*percent }
 	switch {
 	case s.Latest.isConfirmed(t):
 		return false
 	case t.Doubt != "":
-		return t.Absent > 0
+		return int64(t.Absent) > 0
 	case t.MaxRemoved != nil:
-		return exceeds(*t.MaxRemoved)
+		return exceeds(int64(*t.MaxRemoved))
 	}
-	return exceeds(defaultMaxPercent) || exceeds(notablePercent) && t.Absent > notableRows
+	return exceeds(defaultMaxPercent) || exceeds(notablePercent) && int64(t.Absent) > notableRows
 }
 
 // isConfirmed reports whether a user has confirmed the removal of these rows.
-func (in mirrorInput) isConfirmed(t absentRows) bool {
+func (in mirrorInput) isConfirmed(t store.AbsentRows) bool {
 	confirmed, ok := in.ConfirmedDigests[t.ID]
 	return ok && confirmed == t.Digest
 }

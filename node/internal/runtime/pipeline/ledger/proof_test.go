@@ -2,7 +2,6 @@ package ledger
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"strconv"
@@ -10,6 +9,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
 )
@@ -71,25 +71,26 @@ func (m *proofModel) apply(outcome string, in proofInput) {
 	}
 }
 
-func (in proofInput) evidence() evidence {
+// check reports whether the run may remove rows.
+func (in proofInput) check(s store.Store) (bool, error) {
 	if in.defect != "" {
-		return evidence{Defect: &integrationapi.NotRemoved{Reason: in.defect}}
+		return false, s.WithholdRemoval(store.Withheld{Reason: in.defect})
 	}
-	t := absentRows{ID: "t", Absent: in.absent, MaxRemoved: in.limit, Digest: fmt.Sprint("keys ", in.absent)}
+	t := store.AbsentRows{ID: "t", Absent: int(in.absent), Digest: fmt.Sprint("keys ", in.absent)}
+	if in.limit != nil {
+		t.MaxRemoved = new(int(*in.limit))
+	}
 	if in.written {
-		t.Written = &unmatchedKey{}
+		t.Written = &store.UnmatchedKey{}
 	}
 	if in.unwritten {
-		t.Unwritten = &unmatchedKey{}
+		t.Unwritten = &store.UnmatchedKey{}
 	}
-	return evidence{Tables: []absentRows{{ID: "other"}, t}}
+	return s.CheckRemoval([]store.AbsentRows{{ID: "other"}, t})
 }
 
 // tryRemoval runs an attempt whose first step writes, or does nothing in a resend. It returns as [proofModel.outcome].
 func (r *rig) tryRemoval(run string, write mirrorStep, in proofInput) (outcome string) {
-	args, err := json.Marshal(map[string]evidence{"check": in.evidence()})
-	r.must(err)
-	var permitted string
 	overtake := func(ctx context.Context, _ *service.Call) error { // as a node would after this one has lost its lease
 		return r.ledger.updateMirror(ctx, "stock", func(s *mirrorState) error {
 			if in.overtaken {
@@ -99,15 +100,18 @@ func (r *rig) tryRemoval(run string, write mirrorStep, in proofInput) (outcome s
 		})
 	}
 	finish := func(ctx context.Context, c *service.Call) error {
-		if permitted == "true" {
+		permitted, err := in.check(r.ledger.Store(ctx, c))
+		switch {
+		case err != nil:
+			return err
+		case permitted:
 			outcome = "removes"
-			return mirrorCall(`{"removed":true}`, nil)(ctx, c)
+			return r.removed(ctx, c)
 		}
-		a, err := r.ledger.attemptOf(c)
-		outcome = a.notRemoved.Reason
-		return err
+		outcome = r.ledger.attemptOf(c).notRemoved.Reason
+		return nil
 	}
-	if err := r.mirrorAttempt(jobRun(run), mirrorCall(`{"start":true}`, nil), write, overtake, mirrorCall(string(args), &permitted), finish); err != nil {
+	if err := r.mirrorAttempt(jobRun(run), r.starting(new(store.MirrorStart)), write, overtake, finish); err != nil {
 		return map[string]string{integrationapi.CodeRemovalUnconfirmed: "asks", service.CodeBusy: "retries"}[service.AsError(err).Code]
 	}
 	return outcome
@@ -130,7 +134,7 @@ func TestARemovalNeedsProof(t *testing.T) {
 	}
 	for run := range 300 {
 		in := randomProofInput(rng, m.rows)
-		write := mirrorCall(fmt.Sprintf(`{"write":{"t":%d}}`, m.rows), nil)
+		write := r.counting(int(m.rows), new([]string))
 		if m.baseline == 0 {
 			m.baseline = m.rows
 		}

@@ -1,9 +1,11 @@
 package ledger
 
 import (
+	"maps"
 	"slices"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 )
 
@@ -18,21 +20,36 @@ func (l *Ledger) redactedKeys(channel string, paths map[string]string) (names []
 	return names
 }
 
-// removeRedactedKeys modifies the business keys of a commit.
-func (l *Ledger) removeRedactedKeys(a *attempt, in commitArgs) {
-	all, invalid := []keys{in.Keys.Written, in.Keys.Skipped, in.Keys.Unprocessed}, in.Rejected
-	if in.End != nil {
-		invalid = slices.Concat(invalid, in.End.Records)
+// withoutRedactedKeys returns a copy of a commit that lacks those business keys.
+func (l *Ledger) withoutRedactedKeys(a *attempt, in store.Commit) store.Commit {
+	in.Keys = store.OutcomeKeys{Written: a.unredacted(in.Keys.Written), Skipped: a.unredacted(in.Keys.Skipped), Unprocessed: a.unredacted(in.Keys.Unprocessed)}
+	in.Rejected = l.redactRejections(a, in.Rejected)
+	if in.End != nil && len(in.End.Records) > 0 {
+		end := *in.End
+		end.Records, in.End = l.redactRejections(a, end.Records), &end
 	}
-	for _, r := range invalid {
+	return in
+}
+
+func (l *Ledger) redactRejections(a *attempt, rejected []store.Rejection) []store.Rejection {
+	rejected = slices.Clone(rejected)
+	for i := range rejected {
+		r := &rejected[i]
+		r.Keys = a.unredacted(r.Keys)
 		if r.Stage == "source" && len(r.Missing) == 0 && l.cfg.Messages().Redacts(a.origin.Channel, messagelog.UnparsedField) {
-			clear(r.Keys) // its values can be in the wrong columns
+			r.Keys = nil // its values can be in the wrong columns
 		}
-		all = append(all, r.Keys)
 	}
+	return rejected
+}
+
+func (a *attempt) unredacted(keys store.Keys) store.Keys {
+	if len(a.redactedKeys) == 0 {
+		return keys
+	}
+	keys = maps.Clone(keys)
 	for _, name := range a.redactedKeys {
-		for _, k := range all {
-			delete(k, name)
-		}
+		delete(keys, name)
 	}
+	return keys
 }

@@ -5,13 +5,15 @@ import (
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
-	"encoding/json"
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
@@ -27,6 +29,7 @@ const (
 	letterScope    = "\x00letters" // marks the stored rejections
 	stateField     = "state"
 	maxReason      = 1000 // in bytes
+	maxRecordBytes = 16 << 20
 	maxMissing     = 30
 	parallelWrites = 8
 	absentNote     = " (the resent input no longer contained this record; discard it if you corrected it there)"
@@ -37,42 +40,45 @@ func errTooManyRejected() error {
 		"more than %d records were rejected; correct the integration or the input, then resend the message and its rejected records", MaxRejected)
 }
 
-type rejection struct {
-	ID        string          `json:"id"`
-	Record    json.RawMessage `json:"record"`
-	Count     int64           `json:"count"`
-	File      string          `json:"file"`
-	Line      int             `json:"line"`
-	Stage     string          `json:"stage"`
-	Reason    string          `json:"reason"`
-	Missing   []string        `json:"missing"`
-	Mail      string          `json:"mail"`
-	Truncated bool            `json:"truncated"` // it is, or contains, the last record of a text that may be cut
-	Origin    string          `json:"origin"`
-	Keys      keys            `json:"keys"`
-	Delivered []string        `json:"delivered"`
-	State     json.RawMessage `json:"state"`
-}
-
-type resend struct {
-	ID        string          `json:"id"`
-	Delivered []string        `json:"delivered"`
-	State     json.RawMessage `json:"state,omitempty"`
-}
-
 // letter is a rejection in the form in which it is stored.
 type letter struct {
 	deadletter.Letter
 	message *connector.Delivery
 }
 
-func resendOf(ctx context.Context, c *deadletter.Claim) (*resend, error) {
+func resendOf(ctx context.Context, c *deadletter.Claim) (*store.Resend, error) {
 	message, err := c.Message(ctx)
 	if err != nil {
 		return nil, err
 	}
-	state, _ := message.Meta[stateField].(string)
-	return &resend{ID: c.Record.ID, Delivered: append([]string{}, c.Record.Delivered...), State: json.RawMessage(state)}, nil
+	resend := &store.Resend{ID: c.Record.ID, Delivered: append([]string{}, c.Record.Delivered...)}
+	resend.State, err = stateOf(message.Meta)
+	return resend, err
+}
+
+// stateOf returns the state in the metadata of a rejected record's message, or nil.
+func stateOf(meta map[string]any) (state *store.ResendState, err error) {
+	if text, _ := meta[stateField].(string); text != "" {
+		err = value.Unmarshal([]byte(text), &state)
+	}
+	return state, err
+}
+
+// metaOf is the inverse of [stateOf].
+func metaOf(state *store.ResendState) (map[string]any, error) {
+	if state == nil {
+		return map[string]any{stateField: ""}, nil
+	}
+	text, err := value.Marshal(state)
+	return map[string]any{stateField: string(text)}, err
+}
+
+// encodeRecord returns nil for a group that is too large to retain.
+func encodeRecord(record any) []byte {
+	if record == nil {
+		return nil
+	}
+	return value.Append(nil, record)
 }
 
 func (a *attempt) letterMark(rejectionID string) uint64 {
@@ -86,21 +92,21 @@ func (a *attempt) letterKey(mark uint64) string {
 
 func limitNames(names []string) (out []string) {
 	for _, name := range names[:min(len(names), maxMissing)] {
-		out = append(out, textlimit.Bytes(name, 200))
+		out = append(out, textlimit.Bytes(validText(name), 200))
 	}
 	return out
 }
 
-func (l *Ledger) describe(a *attempt, r rejection) *deadletter.Record {
+func (l *Ledger) describe(a *attempt, r store.Rejection) *deadletter.Record {
 	return &deadletter.Record{
-		Integration: a.integration, ChannelID: a.channelID, Run: a.ID, ID: r.ID, Count: max(r.Count, 1),
-		File: textlimit.Bytes(cmp.Or(r.File, a.file), 300), Line: r.Line, Stage: r.Stage, Missing: limitNames(r.Missing), Delivered: r.Delivered,
-		Reason: textlimit.Bytes(l.cfg.Messages().MaskSecrets(r.Reason), maxReason), Read: a.read, Replayed: a.replayedThrough(), Origin: r.Origin,
+		Integration: a.integration, ChannelID: a.channelID, Run: a.ID, ID: r.ID, Count: int64(max(r.Count, 1)),
+		File: textlimit.Bytes(cmp.Or(validText(r.File), a.file), 300), Line: r.Line, Stage: r.Stage, Missing: limitNames(r.Missing),
+		Delivered: slices.Clone(r.Delivered), Reason: l.visibleReason(r.Reason), Read: a.read, Replayed: a.replayedThrough(), Origin: r.Origin,
 	}
 }
 
 // reject adds the rejections of a commit to the unsaved progress.
-func (l *Ledger) reject(ctx context.Context, a *attempt, in commitArgs) error {
+func (l *Ledger) reject(ctx context.Context, a *attempt, in store.Commit) error {
 	if a.onlyLogsKeys() {
 		return nil
 	}
@@ -125,11 +131,14 @@ func (l *Ledger) reject(ctx context.Context, a *attempt, in commitArgs) error {
 			l.noteChange(a, r.Missing, messagelog.LetterID(earlier[0].Letter), nil)
 			continue
 		}
+		d, err := l.letterOf(a, r)
+		if err != nil {
+			return err
+		}
 		if id := binary.BigEndian.AppendUint64(nil, mark); !a.met[mark] && !a.wasMarked(letterScope, id) {
 			a.newMarks.add(marks{letterScope: id})
 			a.Rejected++
 		}
-		d := l.letterOf(a, r)
 		d.CID = cmp.Or(cids[r.ID], d.CID)
 		d.Key, d.At = a.letterKey(mark), now.Add(time.Duration(i)*time.Microsecond) // retains the order of the input
 		a.met[mark], a.newLetters = true, append(a.newLetters, d)
@@ -140,10 +149,15 @@ func (l *Ledger) reject(ctx context.Context, a *attempt, in commitArgs) error {
 	return nil
 }
 
-func (l *Ledger) letterOf(a *attempt, r rejection) letter {
+func (l *Ledger) letterOf(a *attempt, r store.Rejection) (letter, error) {
 	const mediaType = "application/json"
+	body := encodeRecord(r.Record)
+	if len(body) > maxRecordBytes {
+		return letter{}, service.Errorf(http.StatusInternalServerError, service.CodeTooLarge, "a rejected record has %d bytes; the limit is %d", len(body), maxRecordBytes)
+	}
+	meta, err := metaOf(r.State)
 	var set trace.Keys
-	for _, key := range l.cfg.Messages().VisibleKeys(a.origin.Channel, r.Keys.list()) {
+	for _, key := range l.cfg.Messages().VisibleKeys(a.origin.Channel, listKeys(r.Keys)) {
 		set.Add(key)
 	}
 	o, record := a.origin, l.describe(a, r)
@@ -151,14 +165,14 @@ func (l *Ledger) letterOf(a *attempt, r rejection) letter {
 		Letter: deadletter.Letter{
 			ChannelID: deadletter.RecordOwner(a.integration), Channel: o.Channel, Transport: o.Transport, Source: o.Source, Service: o.Service, Version: o.Version,
 			Node: l.cfg.Node, CID: trace.NewCID(), Attempts: 1, Status: http.StatusUnprocessableEntity, Code: codeRejected, Error: record.String(),
-			Type: mediaType, Size: int64(len(r.Record)), HasBody: true, Keys: set.List, Record: record,
+			Type: mediaType, Size: int64(len(body)), HasBody: true, Keys: set.List, Record: record,
 		},
-		message: &connector.Delivery{ID: r.ID, Type: mediaType, Time: a.Time, Body: r.Record, Meta: map[string]any{stateField: string(r.State)}},
-	}
+		message: &connector.Delivery{ID: r.ID, Type: mediaType, Time: a.Time, Body: body, Meta: meta},
+	}, err
 }
 
 // rejectAgain updates a resent record. Like any dead letter, it retains its original content.
-func (l *Ledger) rejectAgain(ctx context.Context, a *attempt, r rejection) error {
+func (l *Ledger) rejectAgain(ctx context.Context, a *attempt, r store.Rejection) error {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 	message, err := a.claim.Message(ctx)
@@ -170,7 +184,10 @@ func (l *Ledger) rejectAgain(ctx context.Context, a *attempt, r rejection) error
 		next.Reason = record.Reason
 	}
 	record.Stage, record.Reason, record.Missing, record.Delivered = next.Stage, next.Reason, next.Missing, next.Delivered
-	a.claim.Error, message.Meta = record.String(), map[string]any{stateField: string(r.State)}
+	a.claim.Error = record.String()
+	if message.Meta, err = metaOf(r.State); err != nil {
+		return err
+	}
 	return a.claim.Replace(ctx, message)
 }
 

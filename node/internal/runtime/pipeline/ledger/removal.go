@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
@@ -68,13 +69,13 @@ func (l *Ledger) addNotice(a *attempt, s *mirrorState, why integrationapi.NotRem
 	s.MayAlterKeys = s.MayAlterKeys || why.Reason == integrationapi.NotRemovedUnmatched
 }
 
-func (l *Ledger) newQuestion(a *attempt, s *mirrorState, t absentRows, reason string) *question {
+func (l *Ledger) newQuestion(a *attempt, s *mirrorState, t store.AbsentRows, reason string) *question {
 	q := &question{TableID: t.ID, Digest: t.Digest, Service: a.origin.Service, Channel: a.origin.Channel}
 	q.Removal = integrationapi.Removal{
-		ID: digest(odb.NewID())[:8], Reason: reason, Table: t.Table, Rows: max(s.Latest.Rows[t.ID], t.Absent), Absent: t.Absent,
+		ID: digest(odb.NewID())[:8], Reason: reason, Table: t.Table, Rows: max(s.Latest.Rows[t.ID], int64(t.Absent)), Absent: int64(t.Absent),
 		File: a.file, CID: a.origin.CID, At: l.cfg.Now().UTC(), Replay: a.replay() != nil,
 	}
-	if earlier := cmp.Or(s.Question, s.Repeatable); earlier != nil && earlier.TableID == t.ID && earlier.Absent == t.Absent && earlier.Digest == t.Digest {
+	if earlier := cmp.Or(s.Question, s.Repeatable); earlier != nil && earlier.TableID == t.ID && earlier.Absent == int64(t.Absent) && earlier.Digest == t.Digest {
 		q.ID, q.At = earlier.ID, earlier.At
 	}
 	if l.mayShowKeys(q.Channel, t.Examples) {

@@ -13,9 +13,9 @@ import (
 	"sync"
 	"time"
 
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
-	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
@@ -26,29 +26,11 @@ const (
 	maxOpenOfMessage = 200 // the newest rejections with which a single message is compared
 )
 
-// The types of the arguments and results are documented in the SDK's ledger.ts.
-type (
-	reopenArgs struct {
-		IDs    []string `json:"ids"`
-		Origin string   `json:"origin"`
-	}
-	reopened struct {
-		Index   int         `json:"index"`
-		Busy    bool        `json:"busy,omitempty"`
-		Entries []openEntry `json:"entries,omitempty"`
-
-		claims []*deadletter.Claim
-	}
-	openEntry struct {
-		Run         string              `json:"run"`
-		Read        int64               `json:"read"`
-		State       json.RawMessage     `json:"state"`
-		Uncommitted bool                `json:"uncommitted,omitempty"`
-		Restored    bool                `json:"restored,omitempty"`
-		Targets     json.RawMessage     `json:"targets,omitempty"`
-		Marks       map[string][]string `json:"marks,omitempty"`
-	}
-)
+// reopened has the rejections of a record, and the claims on them.
+type reopened struct {
+	store.Reopened
+	claims []*deadletter.Claim
+}
 
 // openRecord identifies a record across runs.
 type openRecord struct{ id, origin string }
@@ -76,35 +58,28 @@ func (l *Ledger) listOpen(ctx context.Context, a *attempt, remembers bool) error
 }
 
 // reopen claims the earlier rejections of some records, until the attempt has rejected or delivered them.
-func (l *Ledger) reopen(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
-	var in reopenArgs
-	if err := service.DecodeArgs("integration.reopen", args, &in); err != nil {
-		return nil, err
-	}
-	a, err := l.attemptOf(c)
-	if err != nil {
-		return nil, err
-	}
+func (l *Ledger) reopen(ctx context.Context, a *attempt, ids []string, origin string) (all []store.Reopened, err error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	found := []*reopened{}
-	for i, id := range in.IDs {
-		if len(a.open[openRecord{id, in.Origin}]) > 0 {
-			found = append(found, &reopened{Index: i})
+	var found []*reopened
+	for i, id := range ids {
+		if len(a.open[openRecord{id, origin}]) > 0 {
+			found = append(found, &reopened{Reopened: store.Reopened{Index: i}})
 		}
 	}
 	err = inParallel(ctx, found, func(ctx context.Context, r *reopened) error {
-		return l.claimOpen(ctx, a, a.open[openRecord{in.IDs[r.Index], in.Origin}], r)
+		return l.claimOpen(ctx, a, a.open[openRecord{ids[r.Index], origin}], r)
 	})
 	for _, r := range found {
+		all = append(all, r.Reopened)
 		if len(r.claims) > 0 {
-			l.retainClaims(ctx, a, in.IDs[r.Index], r.claims)
+			l.retainClaims(ctx, a, ids[r.Index], r.claims)
 		}
 	}
 	if err != nil {
 		return nil, unavailable(err)
 	}
-	return found, nil
+	return all, nil
 }
 
 // claimOpen claims all rejections of one record, or none. An earlier release has stored one for each run.
@@ -137,16 +112,18 @@ func (l *Ledger) claimOpen(ctx context.Context, a *attempt, keys []string, r *re
 }
 
 // describeOpen returns what the run and the resends of a rejection have delivered.
-func (l *Ledger) describeOpen(ctx context.Context, integration string, c *deadletter.Claim, state json.RawMessage) (openEntry, error) {
+func (l *Ledger) describeOpen(ctx context.Context, integration string, c *deadletter.Claim, state *store.ResendState) (store.OpenEntry, error) {
 	cursor := progressCursor(integration)
 	resend := &progress{generation: generation{integration: integration}, key: digest(integration, c.Key)}
-	entry := openEntry{Run: resend.key[:runIDLength], State: state, Marks: map[string][]string{}}
+	entry := store.OpenEntry{Run: resend.key[:runIDLength], State: state, Marks: map[string][]string{}}
 	entry.Read = cmp.Or(c.Record.Read, c.At).UnixMicro()
 	if _, err := l.read(ctx, cursor, headerID(resend.key), &resend.header); err != nil {
 		return entry, err
 	}
-	entry.Targets = resend.Targets
 	all, err := l.loadMarks(ctx, resend)
+	if err == nil {
+		entry.Targets, err = decodeTargets(resend.Targets)
+	}
 	if err != nil {
 		return entry, err
 	}
@@ -208,12 +185,12 @@ func releaseAll(ctx context.Context, claims []*deadletter.Claim) {
 }
 
 // updateReopened stores what an attempt has done with the records of earlier rejections.
-func (l *Ledger) updateReopened(ctx context.Context, a *attempt, in commitArgs) error {
+func (l *Ledger) updateReopened(ctx context.Context, a *attempt, in store.Commit) error {
 	if len(a.reopened) == 0 {
 		return nil
 	}
 	var finished []string
-	var again []rejection
+	var again []store.Rejection
 	for _, r := range in.Rejected {
 		if a.reopened[r.ID] != nil {
 			again = append(again, r)
@@ -222,8 +199,8 @@ func (l *Ledger) updateReopened(ctx context.Context, a *attempt, in commitArgs) 
 	}
 	finished = append(finished, in.Resolved...)
 	err := cmp.Or(
-		inParallel(ctx, in.Advanced, func(ctx context.Context, r rejection) error { return advance(ctx, a.reopened[r.ID], r) }),
-		inParallel(ctx, again, func(ctx context.Context, r rejection) error { return l.replace(ctx, a, r) }),
+		inParallel(ctx, in.Advanced, func(ctx context.Context, r store.Rejection) error { return advance(ctx, a.reopened[r.ID], r) }),
+		inParallel(ctx, again, func(ctx context.Context, r store.Rejection) error { return l.replace(ctx, a, r) }),
 		inParallel(ctx, in.Resolved, func(ctx context.Context, id string) error { return l.resolve(ctx, a, a.reopened[id]) }),
 	)
 	var claims []*deadletter.Claim
@@ -236,13 +213,16 @@ func (l *Ledger) updateReopened(ctx context.Context, a *attempt, in commitArgs) 
 }
 
 // advance stores further deliveries of a record, so that a resend skips them if the attempt ends before it is resolved.
-func advance(ctx context.Context, claims []*deadletter.Claim, r rejection) error {
+func advance(ctx context.Context, claims []*deadletter.Claim, r store.Rejection) error {
 	for _, c := range claims {
 		message, err := c.Message(ctx)
 		if err != nil {
 			return err
 		}
-		c.Record.Delivered, message.Meta = r.Delivered, map[string]any{stateField: string(r.State)}
+		c.Record.Delivered = slices.Clone(r.Delivered)
+		if message.Meta, err = metaOf(r.State); err != nil {
+			return err
+		}
 		if err := c.Replace(ctx, message); err != nil {
 			return err
 		}
@@ -251,9 +231,13 @@ func advance(ctx context.Context, claims []*deadletter.Claim, r rejection) error
 }
 
 // replace stores a rejection instead of the earlier ones of its record. It retains the ID and time of the first.
-func (l *Ledger) replace(ctx context.Context, a *attempt, r rejection) error {
+func (l *Ledger) replace(ctx context.Context, a *attempt, r store.Rejection) error {
 	claims := a.reopened[r.ID]
-	first, d := claims[0], l.letterOf(a, r)
+	d, err := l.letterOf(a, r)
+	if err != nil {
+		return err
+	}
+	first := claims[0]
 	d.Key, d.At, d.CID, d.Resends = first.Key, first.At, first.CID, first.Resends
 	first.Letter = d.Letter
 	if err := first.Replace(ctx, d.message); err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/platform/resumable"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
 )
 
@@ -46,7 +47,7 @@ func (a *attempt) replayedThrough() time.Time {
 }
 
 // beginReplay follows [attempt.setAge]. A replay bypasses the remembered keys, which describe all targets.
-func (a *attempt) beginReplay(out *begun) {
+func (a *attempt) beginReplay(out *store.Begun) {
 	replay := a.replay()
 	if replay == nil {
 		return
@@ -57,8 +58,8 @@ func (a *attempt) beginReplay(out *begun) {
 }
 
 // outdatedInReplay is [Ledger.outdated] for a replay. It fails if the keys of any later input are unknown.
-func (l *Ledger) outdatedInReplay(ctx context.Context, a *attempt, in tableKeys) (any, error) {
-	own, out, isKnown := a.positionOf(math.MaxUint32), outdatedKeys{Indexes: []int{}}, false
+func (l *Ledger) outdatedInReplay(ctx context.Context, a *attempt, in store.TableKeys) (store.Outdated, error) {
+	own, out, isKnown := a.positionOf(math.MaxUint32), store.Outdated{}, false
 	err := l.withWrites(ctx, a.integration, func(log *loadedWrites) {
 		isLater := func(key uint64) bool { return log.writes[key].compare(own) > 0 }
 		isReplayed := log.writes[unknownKey].micros <= a.replay().Through.UnixMicro() && len(log.writes) < MaxWrittenKeys
@@ -71,10 +72,10 @@ func (l *Ledger) outdatedInReplay(ctx context.Context, a *attempt, in tableKeys)
 		}
 	})
 	if err != nil {
-		return nil, unavailable(err)
+		return out, unavailable(err)
 	}
 	if !isKnown {
-		return nil, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "it could overwrite later input, whose keys are not known")
+		return out, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "it could overwrite later input, whose keys are not known")
 	}
 	if a.onlyLogsKeys() {
 		written := writes{}

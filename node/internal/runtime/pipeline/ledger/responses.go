@@ -2,20 +2,18 @@ package ledger
 
 import (
 	"context"
-	"encoding/json"
 	"slices"
 	"strings"
 
 	"signalbox.internal/node/internal/platform/smallstate"
-	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
 // The responses of targets are entries of their own in a run's cursor, so that an attempt holds none but those of its
-// batch. Only the SDK reads them; see its responsestore.ts.
+// batch.
 
 const (
-	maxResponseBytes = 16 << 10 // the SDK's limit in characters, in UTF-8
+	maxResponseBytes = 16 << 10 // the loop's limit in characters, in UTF-8
 
 	// suppliedPrefix starts the missing fields of a rejection that a response lacks, and not the input.
 	suppliedPrefix = "$responses."
@@ -30,7 +28,7 @@ func (p *progress) responseID(id string) string { return responsePrefix(p.key) +
 func (p *progress) addResponses(texts map[string]string) error {
 	for id, text := range texts {
 		if len(text) > maxResponseBytes {
-			return invalidArgs("integration.commit: a response has %d bytes; the limit is %d", len(text), maxResponseBytes)
+			return invalidArgs("a response has %d bytes; the limit is %d", len(text), maxResponseBytes)
 		}
 		entry := entryOf(p.responseID(id), text)
 		p.newResponses = slices.DeleteFunc(p.newResponses, func(e odb.CursorEntry) bool { return e.Key == entry.Key })
@@ -41,19 +39,9 @@ func (p *progress) addResponses(texts map[string]string) error {
 }
 
 // responses returns the stored text of each ID, or nil.
-func (l *Ledger) responses(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
-	var in struct {
-		IDs []string `json:"ids"`
-	}
-	if err := service.DecodeArgs("integration.responses", args, &in); err != nil {
-		return nil, err
-	}
-	a, err := l.attemptOf(c)
-	if err != nil {
-		return nil, err
-	}
-	texts := make([]*string, len(in.IDs))
-	for i, id := range in.IDs {
+func (l *Ledger) responses(ctx context.Context, a *attempt, ids []string) ([]*string, error) {
+	texts := make([]*string, len(ids))
+	for i, id := range ids {
 		if _, err := l.read(ctx, progressCursor(a.integration), a.responseID(id), &texts[i]); err != nil {
 			return nil, unavailable(err)
 		}

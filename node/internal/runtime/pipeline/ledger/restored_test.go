@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/platform/resumable"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 )
 
 func (r *rig) restoreNow() {
@@ -24,7 +25,7 @@ func TestRestoredInputIsPossiblyOutdated(t *testing.T) {
 
 	r.loadFile("3", "b")
 	anyway := &resumable.Resend{}
-	if r.process("1", anyway, ending{Error: new("failed")}); !anyway.SkipOutdated {
+	if r.process("1", anyway, store.End{Failed: true, Error: "failed"}); !anyway.SkipOutdated {
 		t.Error("sending it anyway overwrites newer values that no resend has reported")
 	}
 	r.wantOutdated("1", "{[1] false}", "a", "b")

@@ -2,10 +2,10 @@ package ledger
 
 import (
 	"context"
-	"encoding/json"
 	"testing"
 	"time"
 
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -32,7 +32,7 @@ func (s *slowCursors) WriteCursor(ctx context.Context, name string, fence odb.Le
 func TestCommitIsRetriedAfterATimeout(t *testing.T) {
 	r := newRig(t)
 	r.ledger.cfg.Cursors = &slowCursors{rig: r, timeouts: []bool{false, true}, onTimeout: func() {}}
-	r.must(r.attempt(r.message("1"), nil, nil, commitArgs{Marks: ids(0, 3)}).err)
+	r.must(r.attempt(r.message("1"), nil, nil, store.Commit{Marks: ids(0, 3)}).err)
 	r.restart()
 	if got := r.attempt(r.message("1"), nil, ids(0, 5)); got.marked != 3 {
 		t.Errorf("got %+v; want 3 delivered records", got)
@@ -52,13 +52,10 @@ func TestCanceledCommitIsStoredBeforeTheNextAttempt(t *testing.T) {
 		}
 	}
 	r.ledger.cfg.Cursors = slow
-	commit, err := json.Marshal(commitArgs{Marks: ids(0, 3)})
-	r.must(err)
 	r.handle = func(ctx context.Context, c *service.Call) error {
-		_, err := c.Host(ctx, "integration.begin", []byte(`{"name":"stock"}`))
+		_, err := r.ledger.Store(ctx, c).Begin(store.Start{Name: "stock"})
 		r.must(err)
-		_, err = c.Host(ctx, "integration.commit", commit)
-		return err
+		return r.ledger.Store(ctx, c).Commit(store.Commit{Marks: ids(0, 3)})
 	}
 	c := r.file("a.csv/1", 1)
 	c.Service = "stock.run"

@@ -3,12 +3,12 @@ package ledger
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"net/http"
 	"regexp"
 	"slices"
 
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
 )
@@ -16,13 +16,7 @@ import (
 const maxUnterminated = 1000
 
 // textEnd is the end of a text file, or of an entry of its archive, before its last records are written.
-type textEnd struct {
-	Entry      string `json:"entry"`
-	Terminated bool   `json:"terminated"` // by a line break
-	MayBeCut   bool   `json:"mayBeCut"`   // its last record does not show that it is whole
-	Table      string `json:"table"`
-	Content    string `json:"content"` // a digest of the input's records up to here
-}
+type textEnd store.TextEnd
 
 var digits = regexp.MustCompile(`\d+`)
 
@@ -85,7 +79,7 @@ func (l *Ledger) checkEnd(ctx context.Context, a *attempt, end textEnd) error {
 		_, isConfirmed := s.Latest.Confirmed[end.contentID()]
 		isSuspect = !s.Ends.isUsual(end) && (!isLatest || !isConfirmed)
 		if isSuspect && isLatest {
-			s.Question = l.newQuestion(a, s, absentRows{ID: end.contentID(), Table: end.Table}, integrationapi.RemovalTruncated)
+			s.Question = l.newQuestion(a, s, store.AbsentRows{ID: end.contentID(), Table: end.Table}, integrationapi.RemovalTruncated)
 			s.Notice = nil
 			advice = "confirm or decline it in To do (signalbox todo)"
 		}
@@ -114,23 +108,19 @@ type endHabit struct {
 	hasChanged  bool
 }
 
-// isTruncated implements integration.isTruncated. It reports whether the last record of a text must be rejected.
-func (l *Ledger) isTruncated(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
-	var end textEnd
-	if err := service.DecodeArgs("integration.isTruncated", args, &end); err != nil {
-		return nil, err
-	}
-	a, err := l.attemptOf(c)
-	if err != nil || a.direct || a.isManualInput() {
-		return false, err
+// isTruncated reports whether the last record of a text must be rejected. mayBeCut means that the record does not show
+// that it is whole.
+func (l *Ledger) isTruncated(ctx context.Context, a *attempt, end textEnd, mayBeCut bool) (bool, error) {
+	if a.direct || a.isManualInput() {
+		return false, nil
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.habit == nil {
 		usual, err := l.usualEnds(ctx, a.integration)
 		switch {
-		case err != nil && end.MayBeCut:
-			return nil, unavailable(err)
+		case err != nil && mayBeCut:
+			return false, unavailable(err)
 		case err != nil:
 			return false, nil
 		}
@@ -139,7 +129,7 @@ func (l *Ledger) isTruncated(ctx context.Context, c *service.Call, args json.Raw
 	mayLackBreak := a.habit.usual.isUsual(end)
 	a.habit.read.add(end)
 	a.habit.hasChanged = a.habit.hasChanged || end.Terminated == mayLackBreak
-	return end.MayBeCut && !mayLackBreak && !a.TruncationReported, nil
+	return mayBeCut && !mayLackBreak && !a.TruncationReported, nil
 }
 
 func (l *Ledger) usualEnds(ctx context.Context, integration string) (lineEnds, error) {
@@ -153,12 +143,12 @@ func (l *Ledger) usualEnds(ctx context.Context, integration string) (lineEnds, e
 
 // settleEnds makes the ends of an input the usual ones once it has succeeded, or has failed because of them. After any
 // other failure, the next attempt must reject the same record.
-func (l *Ledger) settleEnds(ctx context.Context, a *attempt, e *ending) {
+func (l *Ledger) settleEnds(ctx context.Context, a *attempt, e *store.End) {
 	if a.habit == nil || !a.habit.hasChanged {
 		return
 	}
-	if e.Error != nil {
-		if !slices.ContainsFunc(e.Records, func(r rejection) bool { return r.Truncated }) {
+	if e.Failed {
+		if !slices.ContainsFunc(e.Records, func(r store.Rejection) bool { return r.Truncated }) {
 			return
 		}
 		a.TruncationReported, a.dirty = true, true

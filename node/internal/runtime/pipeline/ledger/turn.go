@@ -3,11 +3,11 @@ package ledger
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"net/http"
 	"slices"
 	"time"
 
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
 )
 
@@ -113,26 +113,16 @@ func (l *Ledger) await(ctx context.Context, a *attempt, holds func() bool) error
 	}
 }
 
-// awaitWrite implements integration.awaitTurn, which the SDK's ledger.ts documents.
-func (l *Ledger) awaitWrite(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
-	var in struct {
-		Keys []tableKeys `json:"keys"`
-	}
-	if err := service.DecodeArgs("integration.awaitTurn", args, &in); err != nil {
-		return nil, err
-	}
-	a, err := l.attemptOf(c)
-	if err != nil {
-		return nil, err
-	}
+// awaitWrite implements [store.Progress.AwaitTurn].
+func (l *Ledger) awaitWrite(ctx context.Context, a *attempt, tables []store.TableKeys) (watched bool, err error) {
 	if a.turn == nil || a.hasTurn {
 		return a.watched, nil
 	}
 	var keys map[uint64]bool
-	if in.Keys != nil {
+	if tables != nil {
 		keys = map[uint64]bool{}
 	}
-	for _, table := range in.Keys {
+	for _, table := range tables {
 		for _, key := range table.Keys {
 			keys[keyDigest(table.Table, key)] = true
 		}

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
 )
@@ -31,7 +32,7 @@ func TestUnloggedWritesAreFoundByTheirAge(t *testing.T) {
 	r.loadFile("2", "a")
 	r.ledger.releaseTurns()
 	r.restart()
-	if got := r.process("3", &resumable.Resend{Failed: failed}, ending{Error: new("held")}, "a"); !got.Uncertain {
+	if got := r.process("3", &resumable.Resend{Failed: failed}, store.End{Failed: true, Error: "held"}, "a"); !got.Uncertain {
 		t.Errorf("got %v; want a record that is possibly outdated", got)
 	}
 }
@@ -42,8 +43,7 @@ func (r *rig) loseLease(c *service.Call) {
 	held, err := smallstate.TurnLease.For(digest("stock")).Read(r.t.Context(), r.DB)
 	r.must(err)
 	r.must(r.ReleaseLease(r.t.Context(), held))
-	a, err := r.ledger.attemptOf(c)
-	r.must(err)
+	a := r.ledger.attemptOf(c)
 	testkit.Eventually(r.t, "the loss is noticed", func() bool { return a.turn.tenure.check() != nil })
 }
 
@@ -51,7 +51,7 @@ func (r *rig) loseLease(c *service.Call) {
 func TestInputOfAFailedNodeIsComparedWithLaterInput(t *testing.T) {
 	r := newRig(t)
 	r.handle = func(ctx context.Context, c *service.Call) error {
-		_, err := c.Host(ctx, "integration.begin", []byte(`{"name":"stock","overwrites":true}`))
+		_, err := r.ledger.Store(ctx, c).Begin(store.Start{Name: "stock", Overwrites: true})
 		r.loseLease(c)
 		r.down = true
 		return err

@@ -16,20 +16,16 @@ import (
 // forgetPatience limits how long an attempt that has lost the lease waits for the memory.
 const forgetPatience = time.Minute
 
-type sendingArgs struct {
-	Claims []int `json:"claims"`
-}
-
-// sending implements integration.sending. The SDK's ledger.ts documents this file's operations.
-func sending(_ context.Context, a *attempt, in sendingArgs) (any, error) {
+// sending implements [store.Memory.Sending].
+func (a *attempt) sending(claims []int) string {
 	if a.turn == nil || a.turn.tenure.check() != nil { // the write will not start
-		return "", nil
+		return ""
 	}
-	a.underWay = a.memory.KeysOf(in.Claims)
+	a.underWay = a.memory.KeysOf(claims)
 	if len(a.underWay) != 1 {
-		return "", nil
+		return ""
 	}
-	return strconv.FormatUint(a.underWay[0], 16), nil
+	return strconv.FormatUint(a.underWay[0], 16)
 }
 
 // forgetUnderWay ends an attempt. If it has lost the lease, its last write may have arrived after a newer one.
@@ -51,20 +47,16 @@ func (l *Ledger) forgetUnderWay(ctx context.Context, a *attempt) {
 	}
 }
 
-type forgetQueuedArgs struct {
-	Key string `json:"key"`
-}
-
-// forgetQueued implements integration.forgetQueued. It waits for the run that uses the memory.
-func (l *Ledger) forgetQueued(ctx context.Context, a *attempt, in forgetQueuedArgs) (any, error) {
-	key, err := strconv.ParseUint(in.Key, 16, 64)
+// forgetQueued waits for the run that uses the memory.
+func (l *Ledger) forgetQueued(ctx context.Context, a *attempt, id string) error {
+	key, err := strconv.ParseUint(id, 16, 64)
 	if err != nil {
-		return nil, nil //nolint:nilerr // a correction has changed it
+		return nil //nolint:nilerr // a correction has changed it
 	}
 	for {
 		err := l.forgetInPackage(ctx, a.call.Service, []uint64{key})
 		if !errors.Is(err, memory.ErrBusy) || a.control.NoteCheckpoint() {
-			return nil, err
+			return err
 		}
 	}
 }

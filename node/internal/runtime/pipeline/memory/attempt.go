@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
@@ -66,7 +67,7 @@ func (s *Store) Begin(service odb.Definition, run string) *Attempt {
 
 // Compare returns the records that differ from the previous one with their key. It claims each, so that its key counts
 // as changed until [Attempt.Confirm]. Call [Attempt.StoreClaims] before a target receives one.
-func (a *Attempt) Compare(ctx context.Context, records []Record) (out Comparison, err error) {
+func (a *Attempt) Compare(ctx context.Context, records []Record) (out store.Compared, err error) {
 	if err := a.describe(ctx); err != nil {
 		return out, err
 	}

@@ -1,11 +1,15 @@
 package memory
 
-import "slices"
+import (
+	"slices"
+
+	"signalbox.internal/node/internal/runtime/pipeline/store"
+)
 
 // Record has the digests of a record's key and of its compared values.
 type Record struct {
 	Key, Values uint64
-	Former      []uint64 // the digests of its values for [Comparison.FormerFields]
+	Former      []uint64 // the digests of its values for [store.Compared.FormerFields]
 }
 
 // isFormer reports whether a stored digest is one of the record's former ones.
@@ -16,21 +20,6 @@ func (r Record) isFormer(digest uint64) bool {
 // matches reports whether a stored digest, delivered or not, is of the record's values.
 func (r Record) matches(digest uint64) bool {
 	return r.Values|deliveredBit == digest|deliveredBit || r.isFormer(digest)
-}
-
-// Comparison is the result of [Attempt.Compare]. Its lists have indexes of records; all others are unchanged.
-type Comparison struct {
-	Passed []int `json:"passed,omitempty"` // their claims are numbered consecutively, from 0 for the attempt's first
-	Again  []int `json:"again,omitempty"`  // the passed ones with the values of their key's previous claim
-	Full   []int `json:"full,omitempty"`   // new keys beyond the limit
-
-	// Unconfirmed are the passed records that are unchanged. The targets in Withheld must not receive them.
-	Unconfirmed []int    `json:"unconfirmed,omitempty"`
-	Withheld    []string `json:"withheld,omitempty"`
-
-	// If Former is set, nothing was compared. Call Compare again, with the [Record.Former] of these records.
-	Former       []int    `json:"former,omitempty"`
-	FormerFields []string `json:"formerFields,omitempty"`
 }
 
 // withFormerDigests returns the indexes of the records that may equal an entry in its former fields.
@@ -45,7 +34,7 @@ func (a *Attempt) withFormerDigests(records []Record) (indexes []int) {
 }
 
 // compare adds the outcome of the record with the index i to out.
-func (a *Attempt) compare(t *table, i int, r Record, out *Comparison) {
+func (a *Attempt) compare(t *table, i int, r Record, out *store.Compared) {
 	e := t.find(r.Key)
 	switch {
 	case e == nil && t.size() >= a.store.cfg.MaxKeys:
