@@ -1,4 +1,4 @@
-package recordops
+package group
 
 const pageLength = 1024
 

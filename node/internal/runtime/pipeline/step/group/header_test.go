@@ -1,10 +1,11 @@
-package recordops
+package group
 
 import (
-	"encoding/json"
-	"fmt"
 	"math/rand/v2"
 	"testing"
+
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 // The model knows the meaning of each spelling. A group has the first meaning, and is rejected at the first other one.
@@ -24,35 +25,35 @@ func TestHeaderAgreesWithModel(t *testing.T) {
 		{`{"a":{"b":[{"x":1,"y":2}]}}`, "list"},
 		{`{"a":{"b":[{"y":2,"x":1}]}}`, "list"},
 	}
-	converter := json.RawMessage(`{"name":"toDecimal","options":{"decimal":"comma"}}`)
-	h, err := newHeader([]headerField{{Path: []string{"a", "b"}, Type: "decimal", Converter: converter}})
+	converter := value.Of("name", "toDecimal", "options", value.Of("decimal", "comma"))
+	h, err := newHeader([]pipeline.HeaderField{{Path: []string{"a", "b"}, Type: "decimal", Converter: converter}})
 	if err != nil {
 		t.Fatal(err)
 	}
 	random := rand.New(rand.NewPCG(1, 2))
 	for range 2000 {
 		var members []string
-		var part groupPart
-		meaning, fills, conflict := "", 0, int64(0)
-		for line := int64(1); line <= 4; line++ {
+		var p part
+		meaning, fills, conflict := "", 0, 0
+		for line := 1; line <= 4; line++ {
 			next := spellings[random.IntN(len(spellings))]
 			members = append(members, next.member)
-			h.add(&[storedFields]string{storedLine: fmt.Sprint(line), storedSource: next.member, storedRecord: "null", storedProblem: "null"}, &part)
+			h.add(&member{line: line, record: new(value.Parser).ParseValid(next.member)}, &p)
 			switch {
 			case conflict != 0 || next.meaning == "" || next.meaning == meaning:
 			case meaning != "":
 				conflict = line
 			default:
-				meaning, fills = next.meaning, int(min(line-1, 1))
+				meaning, fills = next.meaning, min(line-1, 1)
 			}
 		}
 		h.endGroup()
-		got := int64(0)
-		if part.Conflict != nil {
-			got = part.Conflict.Line
+		got := 0
+		if p.conflict != nil {
+			got = p.conflict.line
 		}
-		if got != conflict || len(part.Fill) != fills {
-			t.Fatalf("%v: got a conflict in line %d and %d values to fill in, want %d and %d", members, got, len(part.Fill), conflict, fills)
+		if got != conflict || len(p.fill) != fills {
+			t.Fatalf("%v: got a conflict in line %d and %d values to fill in, want %d and %d", members, got, len(p.fill), conflict, fills)
 		}
 	}
 }
