@@ -11,13 +11,14 @@ import (
 )
 
 // Spool is a list of which only the first element is in memory. The others are in a blob, as [value.Marshal] encodes
-// them. Add all elements before reading any.
+// them. Lists of values are much cheaper than structs. Add all elements before reading any.
 type Spool[T any] struct {
 	blobs  *service.Blobs
 	first  *T
 	writer *service.BlobWriter
 	blob   *service.Blob
 	rest   *bufio.Reader // of an interrupted Drain
+	parser value.Parser
 }
 
 // NewSpool returns an empty list.
@@ -34,7 +35,7 @@ func (s *Spool[T]) Add(element T) (err error) {
 			return err
 		}
 	}
-	line, err := value.Marshal(element)
+	line, err := encodeElement(element)
 	if err == nil {
 		_, err = s.writer.Write(append(line, '\n'))
 	}
@@ -76,7 +77,7 @@ func (s *Spool[T]) yieldRest(yield func(T, error) bool) bool {
 			break
 		}
 		if err == nil {
-			err = value.Unmarshal(line, &element)
+			err = s.decode(line, &element)
 		}
 		if !yield(element, err) || err != nil {
 			return false
@@ -101,4 +102,19 @@ func (s *Spool[T]) nextLine() ([]byte, error) {
 		s.rest = bufio.NewReaderSize(content, 64<<10)
 	}
 	return s.rest.ReadBytes('\n')
+}
+
+func encodeElement(element any) ([]byte, error) {
+	if list, ok := element.([]any); ok {
+		return value.Append(nil, list), nil
+	}
+	return value.Marshal(element)
+}
+
+func (s *Spool[T]) decode(line []byte, element any) error {
+	if list, ok := element.(*[]any); ok {
+		*list = value.AsList(s.parser.ParseValid(string(line)))
+		return nil
+	}
+	return value.Unmarshal(line, element)
 }
