@@ -37,27 +37,24 @@ func FormatCSV(list []any, o CSVFormat) ([]byte, error) {
 	if err := checkColumns(o.Columns); err != nil {
 		return nil, err
 	}
-	w := csvWriter{comma: cmp.Or(o.Delimiter, ','), end: "\n", escape: o.EscapeFormulas}
-	if o.CRLF {
-		w.end = "\r\n"
-	}
+	var out []byte
 	columns := o.Columns
 	if columns == nil {
 		columns = keysOf(list)
 	}
 	if !o.NoHeader && len(columns) > 0 {
-		w.row(columns)
+		out = o.AppendRow(out, columns)
 	}
 	for i, row := range list {
 		fields, err := fieldsOf(row, columns)
 		if err != nil {
 			return nil, fault.New("csv.value", "row %d: %s", i+1, err.Error()).With(ordered.Of("row", i+1))
 		}
-		if w.row(fields); len(w.out) > MaxResult {
+		if out = o.AppendRow(out, fields); len(out) > MaxResult {
 			return nil, fault.New("csv.limit", "the text is larger than %d bytes", MaxResult)
 		}
 	}
-	return w.out, nil
+	return out, nil
 }
 
 // keysOf lists the keys of all rows that are objects.
@@ -142,41 +139,36 @@ func scalarText(v any) (string, bool) {
 	return "", false
 }
 
-type csvWriter struct {
-	out    []byte
-	comma  rune
-	end    string
-	escape bool
-}
-
-func (w *csvWriter) row(fields []string) {
+// AppendRow appends a line with some fields. It does not check the delimiter; [FormatCSV] does.
+func (o *CSVFormat) AppendRow(out []byte, fields []string) []byte {
+	comma := cmp.Or(o.Delimiter, ',')
 	blank := !slices.ContainsFunc(fields, func(f string) bool { return f != "" }) // readers pass over a line of separators
 	for i, f := range fields {
 		if i > 0 {
-			w.out = utf8.AppendRune(w.out, w.comma)
+			out = utf8.AppendRune(out, comma)
 		}
-		if w.escape {
+		if o.EscapeFormulas {
 			f = formula.Escape(f)
 		}
-		w.field(f, blank && i == 0)
+		if blank && i == 0 || needsQuotes(f, comma) {
+			out = append(append(append(out, '"'), strings.ReplaceAll(f, `"`, `""`)...), '"')
+		} else {
+			out = append(out, f...)
+		}
 	}
-	w.out = append(w.out, w.end...)
+	if o.CRLF {
+		out = append(out, '\r')
+	}
+	return append(out, '\n')
 }
 
 const byteOrderMark = "\uFEFF"
 
-// field quotes what needs it; the first of a blank row too, so that it stays a row.
-func (w *csvWriter) field(f string, blank bool) {
-	plain := f != "" || !blank
-	if plain && f != "" {
-		plain = !strings.ContainsAny(f, "\"\r\n") && !strings.ContainsRune(f, w.comma) &&
-			strings.TrimSpace(f) == f && f[0] != '#' && !strings.HasPrefix(f, byteOrderMark)
+func needsQuotes(field string, comma rune) bool {
+	for _, r := range field {
+		if r == comma || r == '"' || r == '\r' || r == '\n' {
+			return true
+		}
 	}
-	if plain {
-		w.out = append(w.out, f...)
-		return
-	}
-	w.out = append(w.out, '"')
-	w.out = append(w.out, strings.ReplaceAll(f, `"`, `""`)...)
-	w.out = append(w.out, '"')
+	return field != "" && (field[0] == '#' || len(strings.TrimSpace(field)) != len(field) || strings.HasPrefix(field, byteOrderMark))
 }

@@ -11,24 +11,22 @@ import (
 	"io"
 	"net/http"
 
-	"signalbox.internal/node/internal/payload/recordops"
 	"signalbox.internal/node/library/effect"
 	"signalbox.internal/node/library/fault"
 	"signalbox.internal/node/service"
 )
 
-// Effects declares what the operations on files and records do.
+// Effects declares what the operations on files do.
 var Effects = effect.Declarations{
-	"xlsx":    effect.Computes | effect.InCluster,
-	"zip":     effect.Computes | effect.InCluster,
-	"eml":     effect.Computes | effect.InCluster,
-	"records": effect.Computes | effect.InCluster,
+	"xlsx": effect.Computes | effect.InCluster,
+	"zip":  effect.Computes | effect.InCluster,
+	"eml":  effect.Computes | effect.InCluster,
 }
 
-// Operations returns the operations for [service.NewHost], with those of [recordops]. They use only the blobs of a
-// call. tempDir holds large string tables; empty selects the system's directory.
+// Operations returns the operations for [service.NewHost]. They use only the blobs of a call.
+// tempDir holds large string tables; empty selects the system's directory.
 func Operations(tempDir string) map[string]service.Operation {
-	ops := recordops.Operations(tempDir)
+	ops := map[string]service.Operation{}
 	add(ops, "xlsx.sheets", xlsxSheets)
 	add(ops, "xlsx.rows", newBookCache(tempDir).xlsxRows)
 	add(ops, "xlsx.format", xlsxFormat)

@@ -97,6 +97,10 @@ type Marks struct {
 	IDs   []string `json:"ids"`
 }
 
+// IntentScope starts the scopes of the marks that precede the write of a file. They are not progress: an encrypted
+// file has a new one in each attempt, which would then be repeated forever.
+const IntentScope = "$files"
+
 // Keys are the values of business keys, by name.
 type Keys map[string][]string
 
