@@ -5,8 +5,16 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/runtime/pipeline/catalog"
+	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/internal/runtime/sqlcatalog"
 )
+
+var indexMissing = reject.Reason{
+	Code: "unique_index_missing",
+	Text: "the table {table} has no unique index on the key {key}, so a record would add a row instead of updating one; " +
+		"remove any duplicates, run {statement}, and then resend",
+}
 
 // mysqlOrdinaryTable returns a row if the catalog shows all that can make a key unique. That excludes a view, an index
 // on an expression or a generated column, and privileges for single columns, which can hide an index.
@@ -18,23 +26,23 @@ const mysqlOrdinaryTable = `SELECT 1 AS found FROM information_schema.tables WHE
 
 // hasUniqueKey also accepts an index on some of the key's columns, or on their prefixes. It finds the row of an equal
 // key too, and the upsert rejects a row with another one.
-func (t table) hasUniqueKey(found sqlcatalog.SQLColumns) bool {
+func (t Table) hasUniqueKey(found sqlcatalog.SQLColumns) bool {
 	isOutsideKey := func(name string) bool { return !t.lists(t.Unique, name) }
 	return slices.ContainsFunc(found.Keys, func(index []string) bool { return !slices.ContainsFunc(index, isOutsideKey) })
 }
 
-func (t table) isOrdinary(query sqlcatalog.Query) (bool, error) {
+func (t Table) isOrdinary(query sqlcatalog.Query) (bool, error) {
 	var rows []struct{}
 	err := query(mysqlOrdinaryTable, map[string]any{"schema": t.Schema, "name": t.Table}, &rows)
 	return len(rows) > 0, err
 }
 
-// missingIndex returns the reason for a table without a unique index on the key.
-func (t table) missingIndex(found sqlcatalog.SQLColumns) string {
+// missingIndex returns the rejection of a table without a unique index on the key.
+func (t Table) missingIndex(found sqlcatalog.SQLColumns) error {
 	const maxIndexedChars = 760 // InnoDB indexes up to 3,072 bytes, and a character has up to four
 	parts := make([]string, len(t.Unique))
 	for i, name := range t.Unique {
-		parts[i] = quoteMySQL(name)
+		parts[i] = catalog.QuoteName(name, t.Driver)
 		needsPrefix := func(c sqlcatalog.SQLColumn) bool {
 			return t.isSame(c.Name, name) && slices.Contains([]string{"text", "mediumtext", "longtext", "blob", "mediumblob", "longblob"}, c.Type)
 		}
@@ -42,12 +50,6 @@ func (t table) missingIndex(found sqlcatalog.SQLColumns) string {
 			parts[i] += fmt.Sprintf("(%d)", maxIndexedChars/len(t.Unique))
 		}
 	}
-	name := quoteMySQL(t.Table)
-	if t.Schema != "" {
-		name = quoteMySQL(t.Schema) + "." + name
-	}
-	return fmt.Sprintf("the table %s has no unique index on the key %s, so a record would add a row instead of updating one; "+
-		"remove any duplicates, run ALTER TABLE %s ADD UNIQUE (%s), and then resend", t.Table, strings.Join(t.Unique, ", "), name, strings.Join(parts, ", "))
+	statement := fmt.Sprintf("ALTER TABLE %s ADD UNIQUE (%s)", catalog.QuoteTable(t.TableName), strings.Join(parts, ", "))
+	return indexMissing.New("table", t.Table, "key", strings.Join(t.Unique, ", "), "statement", statement)
 }
-
-func quoteMySQL(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }

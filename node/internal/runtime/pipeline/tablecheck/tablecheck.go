@@ -3,105 +3,90 @@
 package tablecheck
 
 import (
-	"context"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/columns"
 	"signalbox.internal/node/internal/runtime/pipeline/convert"
+	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/internal/runtime/sqlcatalog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
-const (
-	operation = "integration.checkTable"
-	// validFor is how long single messages rely on a successful check. Files and jobs always repeat it.
-	validFor = 5 * time.Second
-)
+// validFor is how long single messages rely on a successful check. Files and jobs always repeat it.
+const validFor = 5 * time.Second
 
-type table struct {
-	Connection string `json:"connection"`
-	Driver     string `json:"driver"`
-	Schema     string `json:"schema"`
-	Table      string `json:"table"`
+var typeDiffers = reject.Reason{
+	Code: "column_type_differs",
+	Text: "the column {column} of the table {table} has the type {type} instead of {assumed}, so it could change values; " +
+		"edit and save the integration, or set declared in integration.yaml, and then resend",
+}
+
+// Table is what an integration expects of a table.
+type Table struct {
+	pipeline.TableName
 	// Assumed has the types for which the values of columns are converted, by name. An unknown one is "".
-	Assumed map[string]string `json:"assumed"`
+	Assumed map[string]string
 	// Unique is the key of an upsert in MySQL, whose statement does not require an index.
-	Unique []string `json:"unique"`
+	Unique []string
 }
 
-// verdict is the result of the operation.
-type verdict struct {
-	// Reason is why the table must not be written.
-	Reason string `json:"reason,omitempty"`
-	// Limits are those of the columns without an assumed type, for sql.execMany.
-	Limits []limit `json:"limits,omitempty"`
-	// MayRepeatKeys is set if the catalog does not show whether the key is unique.
-	MayRepeatKeys bool `json:"mayRepeatKeys,omitempty"`
+// Verdict is what the catalog shows of a table that may be written.
+type Verdict struct {
+	Limits        []Limit // of the columns without an assumed type
+	MayRepeatKeys bool    // the catalog does not show whether the key is unique
 }
 
-type limit struct {
+// Limit is the precision of a column's actual type, as sql.execMany takes it.
+type Limit struct {
 	Column    string            `json:"column"`
 	Type      string            `json:"type"`
 	Precision convert.Precision `json:"precision"`
 }
 
-type passedCheck struct {
-	at      time.Time
-	verdict verdict
+// Checker checks the table of one target, and retains the last verdict. A connection's name is only meaningful in its
+// cluster, so targets do not share verdicts. The zero value is ready for use.
+type Checker struct {
+	passedAt time.Time
+	verdict  Verdict
 }
 
-type checker struct {
-	passed sync.Map // the last passedCheck, by its arguments
+// Check returns a rejection if the table must not be written.
+func (c *Checker) Check(run *pipeline.Run, t Table) (Verdict, error) {
+	if time.Since(c.passedAt) < validFor && !run.IsJob && !run.IsFile {
+		return c.verdict, nil
+	}
+	verdict, err := t.compare(t.queryIn(run))
+	if err == nil {
+		*c = Checker{passedAt: time.Now(), verdict: verdict}
+	} else if reject.Is(err) {
+		*c = Checker{}
+	}
+	return verdict, err
 }
 
-// Operation returns integration.checkTable.
-func Operation() service.Operation { return new(checker).check }
-
-func (k *checker) check(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
-	stored, _ := k.passed.Load(string(args))
-	if last, ok := stored.(passedCheck); ok && time.Since(last.at) < validFor && c.Job == nil && c.Channel != "file" {
-		return last.verdict, nil
-	}
-	var t table
-	if err := service.DecodeArgs(operation, args, &t); err != nil {
-		return nil, err
-	}
-	v, err := t.compare(t.queryIn(ctx, c))
-	if err != nil {
-		return nil, err
-	}
-	if v.Reason == "" {
-		k.passed.Store(string(args), passedCheck{time.Now(), v})
-	} else {
-		k.passed.Delete(string(args))
-	}
-	return v, nil
-}
-
-func (t table) compare(query sqlcatalog.Query) (verdict, error) {
+func (t Table) compare(query sqlcatalog.Query) (Verdict, error) {
 	found, err := sqlcatalog.Columns(t.Driver, query, sqlcatalog.SQLTable{Schema: t.Schema, Name: t.Table})
 	if preventsWriting(err) {
-		return verdict{}, err
+		return Verdict{}, err
 	}
-	v := t.compareColumns(found.Columns)
-	if v.Reason != "" || len(t.Unique) == 0 || t.hasUniqueKey(found) {
-		return v, nil
+	v, rejection := t.compareColumns(found.Columns)
+	if rejection != nil || len(t.Unique) == 0 || t.hasUniqueKey(found) {
+		return v, rejection
 	}
 	isOrdinary := false
 	if err == nil {
 		isOrdinary, err = t.isOrdinary(query)
 	}
 	if preventsWriting(err) {
-		return verdict{}, err
+		return Verdict{}, err
 	}
 	if isOrdinary {
-		return verdict{Reason: t.missingIndex(found)}, nil
+		return Verdict{}, t.missingIndex(found)
 	}
 	v.MayRepeatKeys = true
 	return v, nil
@@ -112,45 +97,42 @@ func preventsWriting(err error) bool {
 	if err == nil || odb.KindOf(err) == odb.NotFound {
 		return false
 	}
-	e := service.AsError(err)
-	details, _ := e.Details.(map[string]any)
-	return e.Code != service.CodeSQL || details["transient"] == true
+	return pipeline.Failure(err, service.CodeSQL) == nil || pipeline.Details(err).Get("transient") == true
 }
 
-func (t table) compareColumns(actual []sqlcatalog.SQLColumn) (v verdict) {
+func (t Table) compareColumns(actual []sqlcatalog.SQLColumn) (v Verdict, err error) {
 	for _, column := range actual {
 		for name, assumed := range t.Assumed {
 			if !t.isSame(name, column.Name) {
 				continue
 			}
 			if assumed != "" && columns.MayChange(t.Driver, assumed, column.Type) {
-				return verdict{Reason: fmt.Sprintf("the column %s of the table %s has the type %s instead of %s, so it could change values; "+
-					"edit and save the integration, or set declared in integration.yaml, and then resend", column.Name, t.Table, column.Type, assumed)}
+				return Verdict{}, typeDiffers.New("column", column.Name, "table", t.Table, "type", column.Type, "assumed", assumed)
 			}
 			if precision, ok := columns.PrecisionOf(t.Driver, column.Type); ok && assumed == "" {
-				v.Limits = append(v.Limits, limit{Column: name, Type: column.Type, Precision: precision})
+				v.Limits = append(v.Limits, Limit{Column: name, Type: column.Type, Precision: precision})
 			}
 		}
 	}
-	return v
+	return v, nil
 }
 
 // isSame compares the names of columns. Only PostgreSQL distinguishes case.
-func (t table) isSame(a, b string) bool {
+func (t Table) isSame(a, b string) bool {
 	return a == b || t.Driver != "postgres" && strings.EqualFold(a, b)
 }
 
-func (t table) lists(names []string, name string) bool {
+func (t Table) lists(names []string, name string) bool {
 	return slices.ContainsFunc(names, func(other string) bool { return t.isSame(other, name) })
 }
 
-func (t table) queryIn(ctx context.Context, c *service.Call) sqlcatalog.Query {
+func (t Table) queryIn(run *pipeline.Run) sqlcatalog.Query {
 	return func(sql string, params map[string]any, rows any) error {
 		args, err := json.Marshal(map[string]any{"connection": t.Connection, "sql": sql, "params": params})
 		if err != nil {
 			return err
 		}
-		result, err := c.Host(ctx, "sql.query", args)
+		result, err := run.DoJSON("sql.query", args)
 		if err != nil {
 			return err
 		}
