@@ -17,7 +17,7 @@ var httpShape = value.NewShape("params", "query")
 // Without one, no integration can start.
 func EnvironmentOf(ctx context.Context, c *service.Call) Environment {
 	env := Environment{
-		Context: ctx, Blobs: c.Blobs, RawInput: c.Input, IsJob: c.Job != nil,
+		Context: ctx, Blobs: c.Blobs, RawInput: c.Input, IsJob: c.Job != nil, IsFile: c.Channel == "file",
 		Host: func(op string, args []byte) ([]byte, error) { return c.Host(ctx, op, args) },
 	}
 	if provide, ok := c.Extension[store.Provider](); ok {

@@ -25,6 +25,7 @@ type Environment struct {
 
 	RawInput []byte        // the JSON of the call's input
 	IsJob    bool          // the scheduler has called
+	IsFile   bool          // a file channel has called
 	Message  *value.Object // as a script's ctx.message; nil unless a channel has taken a message from a connection
 	HTTP     *value.Object // with params and query, as a script's ctx.http; nil unless an HTTP channel has called
 }

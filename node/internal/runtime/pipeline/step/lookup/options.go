@@ -1,5 +1,4 @@
-// Package lookup adds a matching row of a table, a query or an API to each record. [New] takes the name of the field
-// and [Options], and returns the [pipeline.Step].
+// Package lookup adds a matching row of a table, a query or an API to each record.
 package lookup
 
 import (

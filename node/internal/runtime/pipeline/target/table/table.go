@@ -141,8 +141,12 @@ func (o *Options) intent() *pipeline.Intent {
 	retained := namesOf(where(o.Columns, func(c Column) bool { return c.Retain }))
 	slices.Sort(retained)
 	var casts value.Builder
-	for _, c := range where(o.Columns, func(c Column) bool { return c.Cast != "" }) {
-		casts.Set(c.Name, c.Cast)
+	for _, c := range o.Columns {
+		var cast any
+		if c.Cast != "" {
+			cast = c.Cast
+		}
+		casts.Set(c.Name, cast)
 	}
 	var maxRemoved any
 	if o.Mirror != nil && o.Mirror.MaxRemoved != nil {

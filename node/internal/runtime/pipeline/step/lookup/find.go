@@ -1,0 +1,145 @@
+package lookup
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"signalbox.internal/node/internal/payload/verdict"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/catalog"
+	"signalbox.internal/node/internal/runtime/pipeline/response"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
+	"signalbox.internal/node/library/sqleffect"
+	"signalbox.internal/node/service"
+)
+
+// maxMatches is sufficient to detect an ambiguous key.
+const maxMatches = 2
+
+// find returns the first matches of a key. Without an error, they are not nil.
+type find func(params *value.Object) ([]any, error)
+
+var noRows = []any{}
+
+// anyEmpty reports whether a key matches nothing. An API would ignore an empty filter and return every record.
+func anyEmpty(params *value.Object) bool {
+	return slices.ContainsFunc(params.Values(), func(v any) bool { return value.IsMissing(v) || v == "" })
+}
+
+// lacksCharacter reports whether a column cannot represent a parameter. Every character set has ASCII, so with such
+// values the statement itself mixes collations.
+func lacksCharacter(err error, params *value.Object) bool {
+	return catalog.IsUnrepresentable(err) && strings.ContainsFunc(value.JSON(params), func(r rune) bool { return r >= utf8.RuneSelf })
+}
+
+func (s *step) finder(run *pipeline.Run) find {
+	switch {
+	case s.Table != nil:
+		return inTable(run, s.Table)
+	case s.Query != nil:
+		return func(params *value.Object) ([]any, error) {
+			rows, err := firstRows(run, s.Query.Connection, s.Query.SQL, params)
+			return rows, rejectingValues(run, err, params)
+		}
+	}
+	return func(params *value.Object) ([]any, error) { return s.byRequest(run, params) }
+}
+
+func firstRows(run *pipeline.Run, connection, sql string, params *value.Object) ([]any, error) {
+	found := noRows
+	err := run.Recoverably(connection, func(db pipeline.Executor) error {
+		for rows, err := range db.Select(sql, params, pipeline.SelectOptions{Size: maxMatches}) {
+			if found = append(found, rows...); err != nil || len(found) >= maxMatches {
+				return err
+			}
+		}
+		return nil
+	})
+	return found, err
+}
+
+// rejectingValues turns the error of a query into a rejection if its parameters have caused it.
+func rejectingValues(run *pipeline.Run, err error, params *value.Object) error {
+	return run.Rejecting(err, func(e *service.Error) bool {
+		return lacksCharacter(e, params) || catalog.InvalidValue(e) && !catalog.IsUnrepresentable(e)
+	})
+}
+
+func inTable(run *pipeline.Run, table *Table) find {
+	var sql string
+	return func(params *value.Object) ([]any, error) {
+		if anyEmpty(params) {
+			return noRows, nil
+		}
+		if sql == "" {
+			tests := table.quoted(params.Keys())
+			for i := range tests {
+				tests[i] += " = :c" + strconv.Itoa(i)
+			}
+			sql = fmt.Sprintf("SELECT %s FROM %s WHERE %s LIMIT %d", table.selection(""), table.name(), strings.Join(tests, " AND "), maxMatches)
+		}
+		var values value.Builder
+		for i, v := range params.Values() {
+			if table.Driver == "mysql" {
+				v = mysqlValue(v)
+			}
+			values.Set("c"+strconv.Itoa(i), v)
+		}
+		bound := values.Object()
+		rows, err := firstRows(run, table.Connection, sql, bound)
+		// The query only compares, so a value that its column cannot represent equals no row.
+		if lacksCharacter(err, bound) {
+			return noRows, nil
+		}
+		return rows, rejectingValues(run, err, bound)
+	}
+}
+
+func (s *step) byRequest(run *pipeline.Run, params *value.Object) ([]any, error) {
+	if anyEmpty(params) {
+		return noRows, nil
+	}
+	get := *s.Request
+	inPath, query := response.SplitParams(get.Path, params)
+	expected := verdict.Expectation{Role: verdict.Lookup, Match: verdict.Match{Fields: s.Fields, First: s.OnSeveral == First}}
+	return response.Repeating(run, get.Connection, func() ([]any, error) {
+		r, err := response.Request(run, get.Connection, value.Of("params", inPath, "query", query, "method", "GET", "path", get.Path))
+		if err != nil {
+			return nil, run.Rejecting(err, pipeline.Unsendable)
+		}
+		records, _, err := response.ReadRecords(run, get, r, response.BodyOf(get, r), expected)
+		return append([]any{}, records[:min(len(records), maxMatches)]...), err
+	})
+}
+
+// byEffect uses the cache only for a statement that is repeatable. Any other runs once for each record, also across
+// attempts.
+func (s *step) byEffect(run *pipeline.Run, cache *cache, log pipeline.LookupLog) find {
+	var effect sqleffect.Effect
+	return func(params *value.Object) (rows []any, err error) {
+		if effect == "" {
+			if effect, err = catalog.EffectOf(run, s.Query); err != nil {
+				return nil, err
+			}
+		}
+		switch {
+		case effect == sqleffect.None:
+			return cache.find(params)
+		case log == nil:
+			return cache.findOne(params)
+		}
+		// All fields are stored, because the usual repair is to map another one.
+		rows, err = log.Once(pipeline.LookupCall{
+			Field: s.field, Params: params, Accepts: s.accepts,
+			Find:   func() ([]any, error) { return cache.findOne(params) },
+			IsHeld: effect == sqleffect.Writes && run.InQueryTransaction(s.Query.Connection),
+		})
+		if err == nil && effect == sqleffect.Writes {
+			err = log.Save()
+		}
+		return rows, err
+	}
+}
