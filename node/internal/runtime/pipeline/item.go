@@ -36,6 +36,8 @@ type Item struct {
 	Unconfirmed bool `json:",omitzero"`
 	// Unchanged means that the step changed has skipped it. Only a mirror and a later group need it set.
 	Unchanged bool `json:",omitzero"`
+	// Outdated means that later input has written one of its keys.
+	Outdated bool `json:",omitzero"`
 
 	// Claims are those that the step changed has made for it, or for a group's members; nil if it has not passed that.
 	Claims []int `json:",omitzero"`
