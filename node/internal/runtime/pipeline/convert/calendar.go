@@ -6,41 +6,35 @@ import (
 	"math"
 	"time"
 
+	"signalbox.internal/node/internal/runtime/pipeline/reject"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/library/dates"
 	"signalbox.internal/node/library/fault"
 )
 
-// withinCalendar returns the result of a calculation with a date, and rejects the record if its values caused the error.
-func withinCalendar(date, result string, err error) (Value, error) {
+var outsideCalendar = reject.Reason{Code: "date_calculation", Text: "{value}: {reason}"}
+
+// blameDate rejects the record if its values have caused the error of a calculation with a date.
+func blameDate(date string, err error) error {
 	if e, ok := errors.AsType[*fault.Error](err); ok && (isMalformed(e) || e.Code == fault.Arguments) {
-		return Value{}, Rejection{{date, excerpt}, {": ", wording}, {e.Message, content}}
+		return outsideCalendar.New("value", reject.Excerpt(date), "reason", reject.Content(e.Message))
 	}
-	return text(result), err
+	return serviceError(err)
 }
 
-// shift returns the function that adds a number of months, days, hours or minutes.
-func shift(unit string) Function {
-	return func(args Arguments) (Value, error) {
-		if empty, ok := args.firstEmpty(2); ok {
-			return empty, nil
-		}
-		result, err := shifted(args[0].Text, unit, floatOf(args[1].Text))
-		return withinCalendar(args[0].Text, result, err)
-	}
-}
-
-func shifted(date, unit string, count float64) (string, error) {
+// Shift adds a number of months, days, hours or minutes to a date in plain notation.
+func Shift(date, unit string, count float64) (string, error) {
 	if count != math.Trunc(count) || math.Abs(count) >= math.MaxInt64 {
-		return "", fault.New(fault.Arguments, "argument %q is not an integer", unit)
+		return "", blameDate(date, fault.New(fault.Arguments, "argument %q is not an integer", unit))
 	}
 	t, err := dates.Instant(date, nil)
-	if err != nil {
-		return "", err
+	if err == nil {
+		t, err = dates.Add(t, amountOf(unit, int64(count)))
 	}
-	if t, err = dates.Add(t, amountOf(unit, int64(count))); err != nil {
-		return "", err
-	}
-	if unit == "months" || unit == "days" {
+	switch {
+	case err != nil:
+		return "", blameDate(date, err)
+	case unit == "months" || unit == "days":
 		return t.Format(time.DateOnly), nil
 	}
 	return dates.RFC3339(t), nil
@@ -58,24 +52,18 @@ func amountOf(unit string, count int64) dates.Amount {
 	return dates.Amount{Minutes: count}
 }
 
-func daysBetween(args Arguments) (Value, error) {
-	if empty, ok := args.firstEmpty(2); ok {
-		return empty, nil
-	}
-	from, isValidFrom := readPlain(args[0].Text)
-	to, isValidTo := readPlain(args[1].Text)
+// DaysBetween returns the days from one date in plain notation to another, or NaN if either is invalid.
+func DaysBetween(from, to string) string {
+	first, isValidFrom := readPlain(from)
+	second, isValidTo := readPlain(to)
 	if !isValidFrom || !isValidTo {
-		return text("NaN"), nil
+		return "NaN"
 	}
-	return text(floatText(float64(to.unixMilli()-from.unixMilli()) / (daySeconds * 1000))), nil
+	return string(value.Float(float64(second.unixMilli()-first.unixMilli()) / (daySeconds * 1000)))
 }
 
-// formatInZone has the arguments zone, value and pattern.
-func formatInZone(args Arguments) (Value, error) {
-	value := args.at(1)
-	if value.Text == "" {
-		return value, nil
-	}
-	result, err := formatDate(value.Text, args.at(2).Text, cmp.Or(args.at(0).Text, "UTC"))
-	return withinCalendar(value.Text, result, err)
+// FormatInZone writes a date in plain notation with a pattern. An empty zone is UTC.
+func FormatInZone(date, pattern, zoneName string) (string, error) {
+	result, err := formatDate(date, pattern, cmp.Or(zoneName, "UTC"))
+	return result, blameDate(date, err)
 }

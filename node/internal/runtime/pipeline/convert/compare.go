@@ -5,6 +5,10 @@ import (
 	"math"
 	"strings"
 	"unicode/utf8"
+
+	"golang.org/x/text/unicode/norm"
+
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 // unordered is the order of two values that cannot be compared. It satisfies no relation.
@@ -20,23 +24,61 @@ var orderings = map[string][2]int{"equal": {0, 0}, "less": {-1, -1}, "at_most": 
 
 var textTests = map[string]func(a, b string) bool{"contains": strings.Contains, "starts_with": strings.HasPrefix, "ends_with": strings.HasSuffix}
 
-// comparison compares values in plain notation. Text is trimmed and case-sensitive. An empty value equals only another
-// empty one, and is neither less nor greater than any.
-func comparison(o *options) Function {
-	name, negated := strings.CutPrefix(o.Is, "not_")
-	holds := relation(name, o.Type)
-	isEquality := name == "equal"
-	return func(args Arguments) (Value, error) {
-		if isEquality && args.at(0) == args.at(1) {
-			return boolean(!negated), nil
+// Comparison returns the test for a relation, such as at_most, between values of a field type in plain notation. Text
+// is trimmed and case-sensitive. An empty value equals only another empty one, and is neither less nor greater than
+// any. For one_of, b is a list; empty and not_empty ignore it.
+func Comparison(is, valueType string) func(a, b any) (bool, error) {
+	name, negated := strings.CutPrefix(is, "not_")
+	switch name {
+	case "empty":
+		return func(a, _ any) (bool, error) { return IsEmpty(a) != negated, nil }
+	case "one_of":
+		return oneOf(Comparison("equal", valueType))
+	}
+	holds, isEquality := relation(name, valueType), name == "equal"
+	return func(first, second any) (bool, error) {
+		if isEquality && value.Same(first, second) {
+			return !negated, nil
 		}
-		a, b := trim(args.at(0).Text), trim(args.at(1).Text)
-		if a == "" || b == "" {
-			return boolean((isEquality && a == b) != negated), nil
+		a, originA, errA := wordOf(first, "")
+		b, originB, errB := wordOf(second, "")
+		if errA != nil || errB != nil {
+			return false, cmp.Or(errA, errB)
+		}
+		if isEquality && a == b && originA == originB {
+			return !negated, nil
+		}
+		if a, b = value.Trim(a), value.Trim(b); a == "" || b == "" {
+			return (isEquality && a == b) != negated, nil
 		}
 		result, err := holds(a, b)
-		return boolean(result != negated), err
+		return err == nil && result != negated, err
 	}
+}
+
+func oneOf(equal func(a, b any) (bool, error)) func(a, list any) (bool, error) {
+	return func(a, list any) (bool, error) {
+		for _, b := range value.AsList(list) {
+			if found, err := equal(a, b); found || err != nil {
+				return found, err
+			}
+		}
+		return false, nil
+	}
+}
+
+// FoldCase returns text in a form that is equal for all spellings that differ only in case, or in how accents are
+// encoded. It returns nil for an empty value.
+func FoldCase(v any) (any, error) {
+	text, err := TextOf(v, "")
+	if text == "" {
+		return nil, err
+	}
+	if value.IsASCII(text) {
+		return converted{text: strings.ToUpper(text)}.valueFor(v), nil
+	}
+	// Both conversions are needed for ẞ, ß and SS.
+	return norm.NFC.String(value.Upper(value.Lower(text))), nil
 }
 
 // relation returns the test for two values that are not empty.
@@ -51,7 +93,7 @@ func relation(name, valueType string) func(a, b string) (bool, error) {
 	}
 	compare, ok := orders[valueType]
 	if !ok {
-		compare = func(a, b string) (int, error) { return compareText(a, b), nil }
+		compare = func(a, b string) (int, error) { return CompareText(a, b), nil }
 	}
 	accepted := orderings[name]
 	return func(a, b string) (bool, error) {
@@ -69,24 +111,24 @@ func compareInstants(a, b string) (int, error) {
 	return cmp.Or(cmp.Compare(first.unix(), second.unix()), strings.Compare(first.fraction, second.fraction)), nil
 }
 
-// compareOperands is compareNumbers, and fails for text that is not a number.
+// compareOperands is CompareNumbers, and fails for text that is not a number.
 func compareOperands(a, b string) (int, error) {
-	found := compareNumbers(a, b)
+	found := CompareNumbers(a, b)
 	if found == unordered {
 		return 0, SyntaxError{}
 	}
 	return found, nil
 }
 
-// compareNumbers is exact for plain notation. A number with an exponent, which a script may pass, counts as a float.
-func compareNumbers(a, b string) int {
+// CompareNumbers is exact for plain notation. A number with an exponent, which a script may pass, counts as a float.
+func CompareNumbers(a, b string) int {
 	if a == b {
 		return 0
 	}
 	x, isPlainA := splitPlain(a)
 	y, isPlainB := splitPlain(b)
 	if !isPlainA || !isPlainB {
-		return compareFloats(floatOf(a), floatOf(b))
+		return compareFloats(FloatOf(a), FloatOf(b))
 	}
 	if x.sign != y.sign {
 		return cmp.Compare(x.sign, y.sign)
@@ -107,8 +149,8 @@ type significantDigits struct {
 	whole, fraction string
 }
 
-func splitPlain(value string) (number significantDigits, ok bool) {
-	s := scanner{value}
+func splitPlain(word string) (number significantDigits, ok bool) {
+	s := scanner{word}
 	number.sign = 1
 	if s.accept("-", "+") == "-" {
 		number.sign = -1

@@ -1,5 +1,4 @@
-// Package convert has the conversions, comparisons and arithmetic of integrations. Preview, test, run and resend all
-// use it, through the SDK's wrappers.
+// Package convert has the conversions, comparisons and arithmetic of integrations.
 //
 // Numbers and dates are text in plain notation, so that no digit is lost. Result IDs are digests of these texts, so a
 // result must never change. For that reason, trimming, lengths and order follow JavaScript.
@@ -7,85 +6,184 @@ package convert
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"regexp"
+	"strconv"
+	"strings"
 	"sync"
+
+	"signalbox.internal/node/internal/runtime/pipeline/reject"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
-// Kind is the type of a [Value].
-type Kind uint8
-
-// The kinds. An argument is Undefined, Text or Literal.
-const (
-	Undefined Kind = iota
-	Null
-	// Text is a string in WTF-8, which retains unpaired surrogates.
-	Text
-	// Literal is the text of a number or a boolean. As a result, it is JSON.
-	Literal
+var (
+	valueRequired = reject.Reason{Code: "value_required", Text: "{field}: a value is required"}
+	tooLong       = reject.Reason{Code: "too_long", Text: cited + "is longer than {limit} characters"}
+	tooManyBytes  = reject.Reason{Code: "too_many_bytes", Text: cited + "is longer than {limit} bytes"}
 )
 
-// Value is an argument or a result.
-type Value struct {
-	Kind Kind
-	Text string
-}
+// Converter converts a source's value to what the target stores, or rejects it. It fails with a *service.Error if a
+// pattern or a zone is invalid. Its result depends only on its argument, but it is not safe for concurrent use.
+type Converter func(v any) (any, error)
 
-func text(s string) Value { return Value{Text, s} }
-
-func boolean(b bool) Value {
-	if b {
-		return Value{Literal, "true"}
-	}
-	return Value{Literal, "false"}
-}
-
-// Function computes a value. It fails with a [Rejection], a [SyntaxError], or an error of the library if its settings
-// are invalid. Its result depends only on its arguments, but it is not safe for concurrent use.
-type Function func(args Arguments) (Value, error)
-
-// Arguments are those of one call.
-type Arguments []Value
-
-// at returns an argument, which is Undefined if it was omitted.
-func (a Arguments) at(index int) Value {
-	if index < len(a) {
-		return a[index]
-	}
-	return Value{}
-}
-
-// factories has the functions that need options, by the name of the SDK's export.
-var factories = map[string]func(o *options) Function{
+var factories = map[string]func(o *options) Converter{
 	"toText": toText, "toBoolean": toBoolean, "toInteger": toInteger, "toDecimal": toDecimal,
-	"toDate": toDate, "toTime": toTime, "toDateTime": toDateTime, "comparison": comparison,
+	"toDate": toDate, "toTime": toTime, "toDateTime": toDateTime, "toJson": toJSON,
 }
 
-// functions has the others, by their name in the SDK's fn.
-var functions = map[string]Function{
-	"add": arithmetic(add), "subtract": arithmetic(subtract), "multiply": arithmetic(multiply),
-	"divide": quotient, "round": rounded, "abs": absolute,
-	"sum": aggregate(add), "min": aggregate(minimum), "max": aggregate(maximum),
-	"addMonths": shift("months"), "addDays": shift("days"), "addHours": shift("hours"), "addMinutes": shift("minutes"),
-	"daysBetween": daysBetween, "formatDate": formatInZone,
+// New returns the converter of a factory, such as toText with {"maxLength": 20}. label names the field in a rejection.
+// With the decimal mark unknown, it rejects 1.250; a caller that has a run uses function.NewConverter instead.
+func New(factory, label string, settings *value.Object) (Converter, error) {
+	create, ok := factories[factory]
+	if !ok {
+		return nil, fmt.Errorf("unknown converter %q", factory)
+	}
+	o := &options{label: label, given: settings}
+	if settings.Len() > 0 {
+		if err := json.Unmarshal(value.Append(nil, settings), o); err != nil {
+			return nil, fmt.Errorf("invalid options of %s: %w", factory, err)
+		}
+	}
+	return create(o), nil
 }
 
-// New returns the function that spec describes, as in {"name": "toText", "options": {"maxLength": 20}}.
-func New(spec string) (Function, error) {
-	var s struct {
-		Name    string  `json:"name"`
-		Options options `json:"options"`
+// origin is what a word was read from.
+type origin uint8
+
+const (
+	fromNothing origin = iota // an empty value, which the default replaces
+	fromText
+	fromLiteral // a number or a boolean
+)
+
+// wordOf returns the text of a single value. Only that of an element is trimmed.
+func wordOf(v any, label string) (string, origin, error) {
+	switch v := v.(type) {
+	case string:
+		return v, fromText, nil
+	case value.Number:
+		return string(v), fromLiteral, nil
+	case bool:
+		return strconv.FormatBool(v), fromLiteral, nil
 	}
-	if err := json.Unmarshal([]byte(spec), &s); err != nil {
-		return nil, fmt.Errorf("invalid options of %s: %w", s.Name, err)
+	word, err := TextOf(v, label)
+	if word == "" {
+		return "", fromNothing, err
 	}
-	if factory, ok := factories[s.Name]; ok {
-		return factory(&s.Options), nil
+	return word, fromText, nil
+}
+
+// Operand returns the text of a function's argument, and false if that is absent, null or an empty element.
+func Operand(v any) (text string, isPresent bool, err error) {
+	text, from, err := wordOf(v, "")
+	return text, from != fromNothing, err
+}
+
+// converted is a text, unless it has a literal.
+type converted struct {
+	text    string
+	literal any // a number or a boolean
+}
+
+// conversion converts a word that is not empty.
+type conversion func(word string, from origin) (converted, error)
+
+// converter adds what all converters share: trimming, the default, empty values and the limits of size.
+func converter(o *options, convert conversion) Converter {
+	return func(v any) (any, error) {
+		word, from, err := wordOf(v, o.label)
+		switch {
+		case err != nil:
+			return nil, err
+		case !o.Exact:
+			word = value.Trim(word)
+		case from == fromText && word == "":
+			return v, nil
+		}
+		if word == "" {
+			word, from = string(o.Default), fromNothing
+		}
+		if word == "" {
+			return o.empty()
+		}
+		result, err := convert(word, from)
+		if err == nil && result.literal == nil {
+			err = o.checkSize(result.text)
+		}
+		if err != nil {
+			return nil, o.explain(err, word)
+		}
+		return result.valueFor(v), nil
 	}
-	if function, ok := functions[s.Name]; ok {
-		return function, nil
+}
+
+// valueFor returns the input if it is unchanged, which saves an allocation.
+func (c converted) valueFor(input any) any {
+	if c.literal != nil {
+		return c.literal
 	}
-	return nil, fmt.Errorf("unknown function %q", s.Name)
+	if text, ok := input.(string); ok && text == c.text {
+		return input
+	}
+	return c.text
+}
+
+// explain completes a rejection.
+func (o *options) explain(err error, word string) error {
+	if e, ok := errors.AsType[*unconvertible](err); ok {
+		return e.reason.New(append([]any{"field", o.label, "value", reject.Excerpt(word)}, e.params...)...)
+	}
+	return serviceError(err)
+}
+
+func (o *options) empty() (any, error) {
+	switch {
+	case o.Required:
+		return nil, valueRequired.New("field", o.label)
+	case o.Nullable:
+		return value.Null, nil
+	}
+	return nil, nil
+}
+
+func (o *options) checkSize(result string) error {
+	size := int64(len(result))
+	if o.MaxLength != nil && size > *o.MaxLength && int64(CharacterCount(result)) > *o.MaxLength {
+		return because(tooLong, "limit", value.Int(*o.MaxLength))
+	}
+	if o.MaxBytes != nil && size > *o.MaxBytes {
+		return because(tooManyBytes, "limit", value.Int(*o.MaxBytes))
+	}
+	return nil
+}
+
+// acceptingBits lets a converter read a BIT column of MySQL, which arrives as up to 8 bytes, as an unsigned integer.
+func acceptingBits(convert Converter) Converter {
+	return func(v any) (any, error) {
+		if bytes, isObject := v.(*value.Object); isObject {
+			if number, ok := bitsOf(value.AsString(bytes.Get("base64"))); ok {
+				v = strconv.FormatUint(number, 10)
+			}
+		}
+		return convert(v)
+	}
+}
+
+func bitsOf(encoded string) (number uint64, ok bool) {
+	const alphabet, maxDigits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/", 11
+	digits := strings.TrimRight(encoded, "=")
+	if len(digits) < 2 || len(digits) > maxDigits || strings.Trim(digits, alphabet) != "" {
+		return 0, false
+	}
+	for i := range len(digits) {
+		unused := 0 // the bits of the last digit that belong to no byte
+		if i == len(digits)-1 {
+			unused = len(digits) * 6 % 8
+		}
+		number = number<<(6-unused) | uint64(strings.IndexByte(alphabet, digits[i]))>>unused
+	}
+	return number, true
 }
 
 // lazyPattern delays the compilation, so that a node without integrations does not pay for it.

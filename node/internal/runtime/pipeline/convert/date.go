@@ -5,18 +5,34 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/library/dates"
 )
 
 const maxFractionDigits = 9
 
-var compactClock = lazyPattern(`^(\d\d)(\d\d)`)
+var (
+	notDate        = reject.Reason{Code: "not_date", Text: cited + "is not a date in the format {format}"}
+	notDateTime    = reject.Reason{Code: "not_date", Text: cited + "is not a date and time in the format {format}"}
+	notTime        = reject.Reason{Code: "not_time", Text: cited + "is not a time such as 14:30:00"}
+	outsidePeriod  = reject.Reason{Code: "outside_period", Text: cited + "is not between {min} and {max}"}
+	hasTime        = reject.Reason{Code: "date_has_time", Text: cited + "has a time, which a date cannot store; remove it with the function date_part"}
+	timeTooPrecise = reject.Reason{
+		Code: "time_too_precise",
+		Text: cited + "has more than {limit} decimal places of a second; set the field's option round to {limit}",
+	}
+	repeatedTime = reject.Reason{
+		Code: "time_repeated",
+		Text: cited + "has the same local time as an earlier instant, because the clocks in {zone} go back; " +
+			"a key needs a column with a UTC offset, or the zone UTC",
+	}
+)
 
-// timestampConverter reads the source's format, ISO 8601 and the dates of mails. expected names the type in a rejection.
-func timestampConverter(o *options, expected string, write func(t timestamp) (string, error)) Function {
-	readSource, readMail := readerOf(valueOr(o.Read, "")), byPattern("rfc1123")
-	read := func(word string, origin Kind) (timestamp, bool, error) {
-		if origin != Undefined { // a default is in plain notation
+// timestampConverter reads the source's format, ISO 8601 and the dates of mails. It rejects anything else as malformed.
+func timestampConverter(o *options, malformed reject.Reason, write func(t timestamp) (string, error)) Converter {
+	readSource := readerOf(valueOr(o.Read, ""))
+	read := func(word string, from origin) (timestamp, bool, error) {
+		if from != fromNothing { // a default is in plain notation
 			if t, ok, err := readSource(word); ok || err != nil {
 				return t, ok, err
 			}
@@ -24,15 +40,15 @@ func timestampConverter(o *options, expected string, write func(t timestamp) (st
 		if t, ok := readPlain(word); ok || len(word) <= 3 || word[3] != ',' {
 			return t, ok, nil
 		}
-		return readMail(word)
+		return readMailDate()(word)
 	}
-	return converter(o, func(word string, origin Kind) (Value, error) {
-		t, ok, err := read(word, origin)
+	return converter(o, func(word string, from origin) (converted, error) {
+		t, ok, err := read(word, from)
 		if !ok {
-			return Value{}, cmp.Or(err, unconvertiblef("is not %s in the format %s", expected, valueOr(o.Read, "ISO 8601")))
+			return converted{}, cmp.Or(err, because(malformed, "format", valueOr(o.Read, "ISO 8601")))
 		}
 		result, err := write(t)
-		return text(result), err
+		return converted{text: result}, err
 	})
 }
 
@@ -44,7 +60,7 @@ func (o *options) clockText(t timestamp) (string, error) {
 		return t.clock, nil
 	}
 	if scale := valueOr(o.Scale, maxFractionDigits); len(digits) > scale {
-		return "", unconvertiblef("has more than %d decimal places of a second; set the field's option round to %[1]d", scale)
+		return "", because(timeTooPrecise, "limit", scale)
 	}
 	return t.clock + "." + digits, nil
 }
@@ -72,58 +88,73 @@ func (o *options) written(value, zoneName string) (string, error) {
 	return formatDate(value, o.Write, zoneName)
 }
 
-func toDate(o *options) Function {
-	return cached(timestampConverter(o, "a date", func(t timestamp) (string, error) {
+// toDate reads a date. A time other than midnight is invalid.
+func toDate(o *options) Converter {
+	return cached(timestampConverter(o, notDate, func(t timestamp) (string, error) {
 		if t.clock != midnight || t.fraction != "" {
-			return "", unconvertible("has a time, which a date cannot store; remove it with the function date_part")
+			return "", because(hasTime)
 		}
 		return o.written(t.day, "")
 	}))
 }
 
-// cached retains the results of a converter for the first short values, because a file has few distinct days.
-func cached(convert Function) Function {
+// cached retains the results of a converter for the first short texts, because a file has few distinct days.
+func cached(convert Converter) Converter {
 	const maxResults, maxLength = 2000, 32
-	results := map[Value]Value{}
-	return func(args Arguments) (Value, error) {
-		value := args.at(0)
-		if result, ok := results[value]; ok {
+	results := map[string]any{}
+	return func(v any) (any, error) {
+		text, isText := v.(string)
+		if result, ok := results[text]; ok && isText {
 			return result, nil
 		}
-		result, err := convert(args)
-		if err == nil && len(results) < maxResults && len(value.Text) <= maxLength {
-			results[value] = result
+		if !isText || len(text) > maxLength || len(results) == maxResults {
+			return convert(v)
+		}
+		text = strings.Clone(text) // It shares the memory of its input.
+		result, err := convert(text)
+		if err == nil {
+			results[text] = result
 		}
 		return result, err
 	}
 }
 
-func toTime(o *options) Function {
+// withColons turns 1430 into 14:30, and 143000 into 14:30:00.
+func withColons(word string) string {
+	if s := (scanner{word}); len(s.digits()) >= len("HHmm") {
+		word = word[:2] + ":" + word[2:4] + ":" + word[4:]
+	}
+	return strings.TrimSuffix(word, ":")
+}
+
+// toTime reads a time of day without a UTC offset.
+func toTime(o *options) Converter {
 	read := valueOr(o.Read, "")
 	isCompact := read == "hl7" || read == "HHmm" || read == "HHmmss"
-	return converter(o, func(word string, _ Kind) (Value, error) {
+	return converter(o, func(word string, _ origin) (converted, error) {
 		if isCompact {
-			word = strings.TrimSuffix(compactClock().ReplaceAllString(word, "$1:$2:"), ":")
+			word = withColons(word)
 		}
 		t, ok := withClock("2000-01-01", word)
 		if !ok || t.offset != "" {
-			return Value{}, unconvertible("is not a time such as 14:30:00")
+			return converted{}, because(notTime)
 		}
 		clock, err := o.clockText(t)
 		if err == nil && o.Write != "" {
 			clock, err = formatDate(t.day+"T"+clock+"Z", o.Write, "")
 		}
-		return text(clock), err
+		return converted{text: clock}, err
 	})
 }
 
-func toDateTime(o *options) Function {
+// toDateTime reads a date and time. The result is in RFC 3339, unless localZone or write is set.
+func toDateTime(o *options) Converter {
 	source := zoneOf(valueOr(o.Zone, "UTC"))
 	if o.LocalZone == "" || hasOffset(o.Write) {
-		return timestampConverter(o, "a date and time", o.instantWriter(source))
+		return timestampConverter(o, notDateTime, o.instantWriter(source))
 	}
 	target := zoneOf(o.LocalZone)
-	return timestampConverter(o, "a date and time", func(given timestamp) (string, error) {
+	return timestampConverter(o, notDateTime, func(given timestamp) (string, error) {
 		t, err := o.localTime(given, source, target)
 		if err != nil {
 			return "", err
@@ -151,8 +182,7 @@ func (o *options) localTime(given timestamp, source, target zone) (timestamp, er
 	}
 	first, err := target.instant(local)
 	if err == nil && first.unix() != instant.unix() {
-		err = unconvertiblef("has the same local time as an earlier instant, because the clocks in %s go back; "+
-			"a key needs a column with a UTC offset, or the zone UTC", target.name)
+		err = because(repeatedTime, "zone", target.name)
 	}
 	return local, err
 }
@@ -167,7 +197,7 @@ func (o *options) instantWriter(source zone) func(given timestamp) (string, erro
 			return "", err
 		}
 		if hasMin && hasMax && (t.unix()*1000 < earliest.unixMilli() || t.unix()*1000 > latest.unixMilli()) {
-			return "", unconvertiblef("is not between %s and %s", o.Min, o.Max)
+			return "", because(outsidePeriod, "min", string(o.Min), "max", string(o.Max))
 		}
 		clock, err := o.clockText(t)
 		if err != nil {

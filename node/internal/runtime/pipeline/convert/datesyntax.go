@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/library/dates"
 	"signalbox.internal/node/library/fault"
 	"signalbox.internal/node/library/shape"
@@ -26,7 +27,6 @@ var (
 		`(?:(Z|UTC|GMT)|([-+](?:0\d|1[0-5]))(?::?([0-5]\d))?)?$`)
 	// The groups are day, and either clock or offset.
 	dayAndClockSyntax = lazyPattern(`(?i)^(` + lineClass + `+?)(?:(?:T|,? +)(\d\d?:` + lineClass + `*)|(Z|[-+]\d\d:\d\d))$`)
-	hl7Syntax         = lazyPattern(`^(\d{4})(\d\d)(\d\d)(?:(\d\d)(?:(\d\d)(\d\d(?:\.\d+)?)?)?)?([-+]\d{4})?$`)
 	unixSyntax        = lazyPattern(`^(\d{1,11}|-\d{5,10})(?:\.(\d{1,9}))?$`) // -1 and -9999 are placeholders
 	unixMilliSyntax   = lazyPattern(`^(?:(\d{1,11}|-\d{2,11})(\d{3})|0)$`)
 
@@ -37,6 +37,10 @@ var (
 	// isoDays reads a day by the rules of a CSV channel.
 	isoDays = sync.OnceValue(func() *shape.Shape { return shape.Of(json.RawMessage(`{"type":["string","null"],"format":"date"}`)) })
 )
+
+var dayBeforeMonth = reject.Reason{Code: "day_before_month", Text: cited + "is not in the format {format}, which has the day before the month"}
+
+var readMailDate = sync.OnceValue(func() dateReader { return byPattern("rfc1123") })
 
 // dateReader reads a word in one format. It fails if that format is invalid, or if no other may be tried.
 type dateReader func(word string) (t timestamp, ok bool, err error)
@@ -85,7 +89,7 @@ func byDayPattern(pattern string) dateReader {
 		}
 		// Accepting ISO 8601 too would hide that a source's other dates are read with day and month swapped.
 		if _, isISO := readPlain(word); isISO && resemblesISO {
-			err = unconvertiblef("is not in the format %s, which has the day before the month", pattern)
+			err = because(dayBeforeMonth, "format", pattern)
 		}
 		return timestamp{}, false, err
 	}
@@ -103,7 +107,12 @@ func hasOffset(pattern string) bool {
 }
 
 // readPlain reads ISO 8601.
-func readPlain(word string) (timestamp, bool) { return readDayAndClock(isoDays(), word) }
+func readPlain(word string) (timestamp, bool) {
+	if day, clock := splitTimestamp(word); isISODay(day) {
+		return withClock(day, clock)
+	}
+	return readDayAndClock(isoDays(), word)
+}
 
 // readDayAndClock reads a day, and an optional time in any common notation.
 func readDayAndClock(days *shape.Shape, word string) (timestamp, bool) {
@@ -129,6 +138,9 @@ func splitTimestamp(word string) (day, clock string) {
 		return word[:dayLength], word[dayLength+1:]
 	}
 	if isLonger(word, dayLength) && !isLonger(word, maxLength) {
+		if day, clock, ok := cutAtSpace(word); ok {
+			return day, clock
+		}
 		if parts := dayAndClockSyntax().FindStringSubmatch(word); parts != nil {
 			return parts[1], cmp.Or(parts[2], midnight+parts[3])
 		}
@@ -148,6 +160,9 @@ func readDay(days *shape.Shape, word string) (string, bool) {
 func withClock(day, word string) (timestamp, bool) {
 	if word == midnight {
 		return timestamp{day: day, clock: midnight}, true
+	}
+	if t, ok := scanClock(day, word); ok {
+		return t, true
 	}
 	parts := clockSyntax().FindStringSubmatch(word)
 	if parts == nil {
@@ -174,13 +189,23 @@ func withClock(day, word string) (timestamp, bool) {
 	return t, true
 }
 
+// readHL7 reads yyyyMMdd[HH[mm[ss[.S]]]][xx].
 func readHL7(word string) (timestamp, bool) {
-	parts := hl7Syntax().FindStringSubmatch(word)
-	if parts == nil {
+	const dayLength, fullLength = len("yyyyMMdd"), len("yyyyMMddHHmmss")
+	s := scanner{word}
+	digits := s.digits()
+	if len(digits) < dayLength || len(digits) > fullLength || len(digits)%2 != 0 {
 		return timestamp{}, false
 	}
-	clock := cmp.Or(parts[4], "00") + ":" + cmp.Or(parts[5], "00") + ":" + cmp.Or(parts[6], "00")
-	return readPlain(strings.Join(parts[1:4], "-") + "T" + clock + parts[7])
+	rest := s.rest
+	if len(digits) == fullLength && s.accept(".") != "" && s.digits() == "" {
+		return timestamp{}, false
+	}
+	if s.accept("-", "+") != "" && len(s.digits()) != len("HHmm") || s.rest != "" {
+		return timestamp{}, false
+	}
+	d := padEnd(digits, fullLength)
+	return readPlain(d[:4] + "-" + d[4:6] + "-" + d[6:8] + "T" + d[8:10] + ":" + d[10:12] + ":" + d[12:] + rest)
 }
 
 // unixTime reads seconds and their fraction, which are the groups of syntax.

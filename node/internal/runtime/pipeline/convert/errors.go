@@ -1,49 +1,34 @@
 package convert
 
 import (
-	"fmt"
-	"strings"
+	"errors"
+	"net/http"
+
+	"signalbox.internal/node/internal/runtime/pipeline/reject"
+	"signalbox.internal/node/library/fault"
+	"signalbox.internal/node/service"
 )
 
-// Rejection is the reason why a record is invalid. The SDK joins its parts.
-type Rejection []part
+// cited starts the reasons why a value cannot be converted.
+const cited = "{field}: {value} "
 
-// part is a piece of a reason.
-type part struct {
-	text string
-	role role
+// unconvertible is why a value cannot be converted. The converter adds the field and the value.
+type unconvertible struct {
+	reason reject.Reason
+	params []any
 }
 
-// role states how the SDK shows a part. It hides the record's content if the message settings require that.
-type role string
-
-const (
-	wording role = "wording"
-	content role = "content"
-	excerpt role = "excerpt" // content that is shortened and quoted
-)
-
-// Error implements error, without the record's content.
-func (r Rejection) Error() string {
-	var reason strings.Builder
-	for _, p := range r {
-		if p.role == wording {
-			reason.WriteString(p.text)
-		} else {
-			reason.WriteString("…")
-		}
-	}
-	return reason.String()
-}
-
-// unconvertible is why a value cannot be converted. The converter adds the value.
-type unconvertible string
+func because(reason reject.Reason, params ...any) error { return &unconvertible{reason, params} }
 
 // Error implements error.
-func (u unconvertible) Error() string { return string(u) }
+func (u *unconvertible) Error() string { return u.reason.Code }
 
-func unconvertiblef(format string, args ...any) error {
-	return unconvertible(fmt.Sprintf(format, args...))
+// serviceError gives an error of the library the form that its operation has. It returns any other as it is.
+func serviceError(err error) error {
+	if e, ok := errors.AsType[*fault.Error](err); ok {
+		return &service.Error{Code: e.Code, Message: e.Message, Details: e.Details, Status: http.StatusInternalServerError}
+	}
+	return err
 }
 
 // SyntaxError reports an operand that was not converted first, which only edited code can cause.

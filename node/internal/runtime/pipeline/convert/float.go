@@ -15,7 +15,10 @@ const (
 
 // fitsFloat reports whether a floating-point column returns the same number.
 func (o *options) fitsFloat(value string) bool {
-	if o.Int64 {
+	if len(value) <= exactDigits && *o.Digits >= exactDigits && o.Zeros != "pad" {
+		return true
+	}
+	if o.Int64 && !strings.Contains(value, ".") {
 		if _, err := strconv.ParseInt(value, 10, 64); err == nil {
 			return true
 		}

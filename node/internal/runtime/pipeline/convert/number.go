@@ -3,15 +3,34 @@ package convert
 import (
 	"math"
 	"strings"
+
+	"signalbox.internal/node/internal/runtime/pipeline/reject"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
-const changedText = unconvertible("would be changed by storing it as a number; store it as text, which needs a text column in a table, " +
-	"or choose a numeric type for its source and target fields")
+var (
+	changedText = reject.Reason{
+		Code: "changed_as_number",
+		Text: cited + "would be changed by storing it as a number; store it as text, which needs a text column in a table, " +
+			"or choose a numeric type for its source and target fields",
+	}
+	notInteger       = reject.Reason{Code: "not_integer", Text: cited + "is not an integer"}
+	shortenedInteger = reject.Reason{
+		Code: "not_integer",
+		Text: cited + "is not an integer with all its digits, because a spreadsheet has shortened it; format the column as text, and export it again",
+	}
+	belowMinimum  = reject.Reason{Code: "out_of_range", Text: cited + "is less than the target's minimum of {limit}"}
+	aboveMaximum  = reject.Reason{Code: "out_of_range", Text: cited + "is greater than the target's maximum of {limit}"}
+	tooManyDigits = reject.Reason{
+		Code: "too_many_digits",
+		Text: cited + "has more digits than the target's floating-point type stores; round it, or use another type",
+	}
+	notMultiple = reject.Reason{Code: "not_multiple", Text: cited + "is not a multiple of {limit}"}
+	tooPrecise  = reject.Reason{Code: "too_precise", Text: cited + "has more than {limit} decimal places"}
+)
 
 // identifierSyntax matches numbers that are more probably codes or phone numbers.
 var identifierSyntax = lazyPattern(`^(\+|-?0\d|\d+([eE]\d+|( \d+)+)$)`)
-
-const shortenedInteger = unconvertible("is not an integer with all its digits, because a spreadsheet has shortened it; format the column as text, and export it again")
 
 // shortenedSyntax matches what a spreadsheet makes of an integer with twelve or more digits.
 var shortenedSyntax = lazyPattern(`^-?\d[.,]\d{1,9}E\+1[1-9]$`)
@@ -20,75 +39,103 @@ func isShortened(word string) bool {
 	return strings.Contains(word, "E+") && shortenedSyntax().MatchString(word)
 }
 
-func toDecimal(o *options) Function { return numberConverter(o, false) }
+// toDecimal reads a number, and rejects it if the target would change its value.
+func toDecimal(o *options) Converter { return numberConverter(o, false) }
 
-func toInteger(o *options) Function { return numberConverter(o, true) }
+// toInteger is like toDecimal, and rejects a fraction.
+func toInteger(o *options) Converter { return numberConverter(o, true) }
 
-func numberConverter(o *options, isInteger bool) Function {
+func numberConverter(o *options, isInteger bool) Converter {
 	o.inRangeLength = lengthWithin(string(o.Min), string(o.Max))
-	return converter(o, func(word string, origin Kind) (Value, error) {
-		value, err := o.readNumber(word, origin)
-		if err == nil && isInteger && origin == Text && isShortened(word) {
-			err = shortenedInteger
+	return acceptingBits(converter(o, func(word string, from origin) (converted, error) {
+		number, err := o.readNumber(word, from)
+		if err == nil && isInteger && from == fromText && isShortened(word) {
+			err = because(shortenedInteger)
 		}
 		if err == nil && isInteger {
-			value, err = fitScale(o.rounded(value), 0, false)
+			number, err = fitScale(o.rounded(number), 0, false)
 		}
 		if err == nil {
-			value, err = o.fit(value)
+			number, err = o.fit(number)
 		}
-		switch o.As {
-		case "number":
-			return Value{Literal, value}, err
-		case "comma":
-			return text(strings.Replace(value, ".", ",", 1)), err
+		switch {
+		case err != nil:
+			return converted{}, err
+		case o.As == "number":
+			return converted{literal: numberOf(number)}, nil
+		case o.As == "comma":
+			number = strings.Replace(number, ".", ",", 1)
 		}
-		return text(value), err
-	})
+		return converted{text: number}, nil
+	}))
 }
 
-func (o *options) readNumber(word string, origin Kind) (string, error) {
+// numberOf spares a short number with trailing zeros the conversion to a float.
+func numberOf(number string) value.Number {
+	if len(number) <= exactDigits {
+		number = trimZeros(number)
+	}
+	return value.NumberOf(number)
+}
+
+func (o *options) readNumber(word string, from origin) (string, error) {
 	// The source's notation does not apply to JSON numbers and defaults.
-	if origin != Text {
-		return parseNumber(word, "")
+	mark := ""
+	if from == fromText {
+		mark = o.Decimal
 	}
-	value, err := parseNumber(word, o.Decimal)
-	if err == nil && o.Guessed && identifierSyntax().MatchString(word) {
-		return "", changedText
+	if number, ok := readCanonical(word, mark); ok {
+		return number, nil
 	}
-	return value, err
+	number, err := parseNumber(word, mark)
+	if err == nil && from == fromText && o.Guessed && identifierSyntax().MatchString(word) {
+		return "", because(changedText)
+	}
+	return number, err
 }
 
-func (o *options) rounded(value string) string {
-	if o.Round == nil {
-		return value
+// WithComma writes a number, or with isPlain also text in plain notation, with a decimal comma. Other values are unchanged.
+func WithComma(v any, isPlain bool) (any, error) {
+	if _, isNumber := v.(value.Number); !isNumber && !isPlain {
+		return v, nil
 	}
-	return round(value, *o.Round)
+	text, err := TextOf(v, "")
+	if text == "" {
+		return nil, err
+	}
+	return converted{text: strings.Replace(text, ".", ",", 1)}.valueFor(v), nil
+}
+
+func (o *options) rounded(number string) string {
+	if o.Round == nil {
+		return number
+	}
+	return round(number, *o.Round)
 }
 
 // fit returns a number as the target stores it, and rejects it if that would change its value.
-func (o *options) fit(number string) (value string, err error) {
-	value = o.rounded(number)
+func (o *options) fit(number string) (_ string, err error) {
+	number = o.rounded(number)
 	if o.Scale != nil {
-		if value, err = fitScale(value, *o.Scale, o.Zeros == "pad"); err != nil {
+		if number, err = fitScale(number, *o.Scale, o.Zeros == "pad"); err != nil {
 			return "", err
 		}
 	}
 	if o.Zeros == "trim" {
-		value = trimZeros(value)
+		number = trimZeros(number)
 	}
-	mayExceed := len(value) > o.inRangeLength
+	mayExceed := len(number) > o.inRangeLength
 	switch {
-	case o.Zeros == "reject" && value != trimZeros(value):
-		return "", changedText
-	case mayExceed && o.Min != "" && compareNumbers(value, string(o.Min)) < 0:
-		return "", unconvertiblef("is less than the target's minimum of %s", o.Min)
-	case mayExceed && o.Max != "" && compareNumbers(value, string(o.Max)) > 0:
-		return "", unconvertiblef("is greater than the target's maximum of %s", o.Max)
-	case o.Digits != nil && !o.fitsFloat(value):
-		return "", unconvertible("has more digits than the target's floating-point type stores; round it, or use another type")
+	case o.Zeros == "reject" && number != trimZeros(number):
+		return "", because(changedText)
+	case mayExceed && o.Min != "" && CompareNumbers(number, string(o.Min)) < 0:
+		return "", because(belowMinimum, "limit", string(o.Min))
+	case mayExceed && o.Max != "" && CompareNumbers(number, string(o.Max)) > 0:
+		return "", because(aboveMaximum, "limit", string(o.Max))
+	case o.Digits != nil && !o.fitsFloat(number):
+		return "", because(tooManyDigits)
 	}
-	return value, nil
+	return number, nil
 }
 
 // lengthWithin returns a length up to which the text of every number is within a range.
@@ -102,42 +149,42 @@ func lengthWithin(lowest, highest string) int {
 }
 
 // fitScale removes the decimal places beyond scale, which must be zeros. With pad, it adds the missing ones.
-func fitScale(value string, scale int, pad bool) (string, error) {
-	whole, fraction, _ := strings.Cut(value, ".")
+func fitScale(number string, scale int, pad bool) (string, error) {
+	whole, fraction, _ := strings.Cut(number, ".")
 	switch {
 	case scale < 0 && !isZero(whole[max(len(whole)+scale, 0):]+fraction):
-		return "", unconvertible("is not a multiple of " + floatText(math.Pow10(-scale)))
+		return "", because(notMultiple, "limit", value.Float(math.Pow10(-scale)))
 	case scale == 0 && !isZero(fraction):
-		return "", unconvertible("is not an integer")
+		return "", because(notInteger)
 	case scale <= 0:
 		return whole, nil
 	case scale >= len(fraction) && pad:
-		return withPlaces(value, scale), nil
+		return withPlaces(number, scale), nil
 	case scale >= len(fraction):
-		return value, nil
+		return number, nil
 	case !isZero(fraction[scale:]):
-		return "", unconvertiblef("has more than %d decimal places", scale)
+		return "", because(tooPrecise, "limit", scale)
 	}
-	return value[:len(whole)+1+scale], nil
+	return number[:len(whole)+1+scale], nil
 }
 
 // withPlaces adds zeros to a number that has at most so many decimal places.
-func withPlaces(value string, places int) string {
-	own := placesOf(value)
+func withPlaces(number string, places int) string {
+	own := placesOf(number)
 	if own == 0 && places > 0 {
-		value += "."
+		number += "."
 	}
-	return value + zeros(places-own)
+	return number + zeros(places-own)
 }
 
-func placesOf(value string) int {
-	_, fraction, _ := strings.Cut(value, ".")
+func placesOf(number string) int {
+	_, fraction, _ := strings.Cut(number, ".")
 	return len(fraction)
 }
 
-func trimZeros(value string) string {
-	if !strings.Contains(value, ".") {
-		return value
+func trimZeros(number string) string {
+	if !strings.Contains(number, ".") {
+		return number
 	}
-	return strings.TrimSuffix(strings.TrimRight(value, "0"), ".")
+	return strings.TrimSuffix(strings.TrimRight(number, "0"), ".")
 }

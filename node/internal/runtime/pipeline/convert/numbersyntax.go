@@ -3,9 +3,18 @@ package convert
 import (
 	"strconv"
 	"strings"
+
+	"signalbox.internal/node/internal/runtime/pipeline/reject"
 )
 
 const maxNumberLength = 1000
+
+var (
+	notNumber         = reject.Reason{Code: "not_number", Text: cited + "is not a number"}
+	notNumberWithMark = reject.Reason{Code: "not_number", Text: cited + "is not a number with a decimal {mark}"}
+	notNumberSetMark  = reject.Reason{Code: "not_number", Text: cited + "is not a number; set the decimal mark"}
+	ambiguousNumber   = reject.Reason{Code: "ambiguous_number", Text: cited + "is ambiguous; set the decimal mark"}
+)
 
 // numberNotation is a way to write numbers.
 type numberNotation struct {
@@ -130,6 +139,32 @@ func (n writtenNumber) plain() string {
 	return sign + whole + "." + fraction
 }
 
+// isCanonical reports whether a word is a number as [writtenNumber.plain] writes it, but with a decimal mark.
+func isCanonical(word string, mark byte) bool {
+	unsigned, isNegative := strings.CutPrefix(word, "-")
+	s := scanner{unsigned}
+	whole := s.digits()
+	if whole == "" || whole[0] == '0' && (len(whole) > 1 || isNegative && isZero(s.rest)) {
+		return false
+	}
+	if len(s.rest) > 1 && s.rest[0] == mark && s.rest[1]-'0' <= 9 {
+		s.rest = s.rest[1:]
+		s.digits()
+	}
+	return s.rest == ""
+}
+
+// readCanonical is a shortcut of parseNumber for most words.
+func readCanonical(word, mark string) (string, bool) {
+	switch {
+	case len(word) > maxNumberLength:
+		return "", false
+	case mark == "comma":
+		return strings.Replace(word, ",", ".", 1), isCanonical(word, ',')
+	}
+	return word, isCanonical(word, '.') && (mark != "unknown" || placesOf(word) != 3)
+}
+
 // parseNumber returns a number in plain notation. mark is the option decimal.
 func parseNumber(word, mark string) (string, error) {
 	notation := &plainNumbers
@@ -145,13 +180,13 @@ func parseNumber(word, mark string) (string, error) {
 	}
 	switch {
 	case !ok && notation != &plainNumbers:
-		return "", unconvertible("is not a number with a decimal " + mark)
+		return "", because(notNumberWithMark, "mark", mark)
 	case !ok && commaBetweenDigits().MatchString(word):
-		return "", unconvertible("is not a number; set the decimal mark")
+		return "", because(notNumberSetMark)
 	case !ok:
-		return "", unconvertible("is not a number")
+		return "", because(notNumber)
 	case mark == "unknown" && isFirstGroup(number.whole) && len(number.fraction) == 3 && number.exponent == "":
-		return "", unconvertible("is ambiguous; set the decimal mark")
+		return "", because(ambiguousNumber)
 	}
 	return number.plain(), nil
 }
@@ -161,4 +196,11 @@ func zeros(count int) string { return strings.Repeat("0", max(count, 0)) }
 func padEnd(digits string, length int) string { return digits + zeros(length-len(digits)) }
 
 // isZero reports whether a number or a part of one has no other digit than 0.
-func isZero(digits string) bool { return !strings.ContainsAny(digits, "123456789") }
+func isZero(digits string) bool {
+	for i := range len(digits) {
+		if digits[i]-'1' < 9 {
+			return false
+		}
+	}
+	return true
+}

@@ -1,9 +1,16 @@
 package convert
 
-import "encoding/json"
+import (
+	"encoding/json"
+
+	"signalbox.internal/node/internal/runtime/pipeline/value"
+)
 
 // options are the settings of all factories. The SDK's types, such as NumberOptions, document them.
 type options struct {
+	label string        // names the field in a rejection
+	given *value.Object // the settings as values
+
 	Default   setting `json:"default"`
 	Required  bool    `json:"required"`
 	Nullable  bool    `json:"nullable"`
@@ -34,9 +41,6 @@ type options struct {
 	Unique    bool    `json:"unique"`
 	Write     string  `json:"write"`
 	Truncate  *int    `json:"truncate"`
-
-	Is   string `json:"is"`
-	Type string `json:"type"`
 }
 
 // setting is a value in plain notation. Edited code may write it without quotes.

@@ -3,12 +3,18 @@ package convert
 import (
 	"time"
 
+	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/library/dates"
 )
 
 const (
 	midnight   = "00:00:00"
 	daySeconds = 24 * 60 * 60
+)
+
+var (
+	outsideYears = reject.Reason{Code: "outside_years", Text: cited + "is outside the years 1 to 9999"}
+	skippedTime  = reject.Reason{Code: "time_skipped", Text: cited + "does not exist in {zone}, because the clocks skip it; check the time zone"}
 )
 
 // timestamp is a valid date and time as written.
@@ -56,7 +62,7 @@ func (t timestamp) unixMilli() int64 {
 // timestampAt is the inverse of unix for a local time or UTC.
 func timestampAt(seconds int64, fraction, offset string) (timestamp, error) {
 	if seconds < firstSecond || seconds > lastSecond {
-		return timestamp{}, unconvertible("is outside the years 1 to 9999")
+		return timestamp{}, because(outsideYears)
 	}
 	written := time.Unix(seconds, 0).UTC().Format(time.RFC3339)
 	return timestamp{day: written[:10], clock: written[11:19], fraction: fraction, offset: offset}, nil
@@ -88,6 +94,10 @@ func (z zone) instant(t timestamp) (timestamp, error) {
 	if z.err != nil {
 		return timestamp{}, z.err
 	}
+	if z.location == time.UTC {
+		t.offset = "Z"
+		return t, nil
+	}
 	wall := t.unix()
 	for _, nearby := range []int64{wall - daySeconds, wall + daySeconds} {
 		offset := z.offsetAt(nearby)
@@ -100,7 +110,7 @@ func (z zone) instant(t timestamp) (timestamp, error) {
 		t.offset = time.Unix(wall-offset, 0).In(z.location).Format("Z07:00")
 		return t, nil
 	}
-	return timestamp{}, unconvertiblef("does not exist in %s, because the clocks skip it; check the time zone", z.name)
+	return timestamp{}, because(skippedTime, "zone", z.name)
 }
 
 // local returns the local time of an instant.
