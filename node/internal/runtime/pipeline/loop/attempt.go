@@ -155,6 +155,7 @@ func (a *attempt) processRecords(run *pipeline.Run, read func() (pipeline.Batche
 		return err
 	}
 	a.nextBatch, a.stopReading = iter.Pull2(batches)
+	defer a.delivery.abandonWrite()
 	excluded, err := a.processBatches()
 	// The error of a batch that was written meanwhile precedes one of the next batch.
 	if err := cmp.Or(a.overlap.end(), err); err != nil {

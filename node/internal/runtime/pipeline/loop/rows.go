@@ -39,6 +39,13 @@ func (d *delivery) start(items []*pipeline.Item) (bool, error) {
 	return tables.start(items)
 }
 
+// abandonWrite waits for a write that was started but not delivered, as after a panic, and rolls it back.
+func (d *delivery) abandonWrite() {
+	if len(d.tableStages) > 0 && d.tableStages[0] != nil {
+		d.tableStages[0].abandon()
+	}
+}
+
 // writeTables delivers a batch to the tables that share a transaction.
 func (d *delivery) writeTables(items []*pipeline.Item, stage *tableStage) error {
 	if d.remembers {

@@ -3,6 +3,7 @@ package reject
 
 import (
 	"errors"
+	"slices"
 	"strings"
 
 	"signalbox.internal/node/internal/runtime/pipeline/value"
@@ -85,6 +86,13 @@ func IsKind(err error, kind Kind) bool {
 func (e *Error) WithFields(fields ...string) *Error {
 	e.Fields = fields
 	return e
+}
+
+// Extended returns a copy whose sentence continues with a text. The pairs are its parameters, as for [Reason.New].
+func (e *Error) Extended(text string, pairs ...any) *Error {
+	extended := *e
+	extended.Text, extended.params = e.Text+text, slices.Concat(e.params, pairs)
+	return &extended
 }
 
 // Error returns the sentence without any content, so that it is safe in a log.
