@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/runtime/pipeline"
-	"signalbox.internal/node/internal/runtime/pipeline/convert"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
@@ -35,13 +34,12 @@ type Grouping struct {
 	members memberStore
 	reader  *reader // nil until all members are added
 	open    *openGroup
-	origin  pipeline.Item               // the argument of metaOf for a stored member
-	orders  map[string]convert.Function // the relation less, by type
+	origin  pipeline.Item // the argument of metaOf for a stored member
 }
 
 // New starts the step. stage names it in a problem.
 func New(run *pipeline.Run, step *pipeline.Group, stage string, metaOf func(*pipeline.Item) *pipeline.Meta) *Grouping {
-	return &Grouping{run: run, step: step, stage: stage, metaOf: metaOf, orders: map[string]convert.Function{}}
+	return &Grouping{run: run, step: step, stage: stage, metaOf: metaOf}
 }
 
 // Add stores the items of one batch.

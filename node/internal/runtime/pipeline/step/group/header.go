@@ -21,7 +21,7 @@ var membersDiffer = reject.Reason{
 // headerField is a field that is read once per group, so its members must agree in it.
 type headerField struct {
 	*pipeline.HeaderField
-	convert, equal convert.Function // nil without a type
+	convert convert.Converter // nil without a type
 
 	// value is that of the current group, and text its textOf. They are empty until a member has one.
 	value any
@@ -54,10 +54,8 @@ func newHeader(fields []pipeline.HeaderField) (h header, err error) {
 		if f.HeaderField = &fields[i]; f.Type == "" {
 			continue
 		}
-		if f.convert, err = convert.New(value.JSON(f.Converter)); err != nil {
-			return h, err
-		}
-		if f.equal, err = comparison("equal", f.Type); err != nil {
+		name, options := value.AsString(f.Converter.Get("name")), value.AsObject(f.Converter.Get("options"))
+		if f.convert, err = convert.New(name, f.Name, options); err != nil {
 			return h, err
 		}
 	}
@@ -153,9 +151,9 @@ func (f *headerField) isEqualAsType(v any) bool {
 	if f.convert == nil {
 		return false
 	}
-	a, errA := f.convert(convert.Arguments{argumentOf(f.value)})
-	b, errB := f.convert(convert.Arguments{argumentOf(v)})
-	return errA == nil && errB == nil && holds(f.equal, a, b)
+	a, errA := f.convert(argumentOf(f.value))
+	b, errB := f.convert(argumentOf(v))
+	return errA == nil && errB == nil && holds(convert.Comparison("equal", f.Type), a, b)
 }
 
 // textOf returns the trimmed text of a single value, and the canonical form of any other.

@@ -78,7 +78,7 @@ func (g *Grouping) add(sum string, v any) (string, error) {
 // have the order that conditions apply to them.
 func (g *Grouping) compare(valueType string, a, b any) (int, error) {
 	if valueType != "" {
-		return g.compareAs(valueType, a, b)
+		return compareAs(valueType, a, b), nil
 	}
 	x, errX := decimal.Parse(value.AsString(a))
 	y, errY := decimal.Parse(value.AsString(b))
@@ -89,36 +89,26 @@ func (g *Grouping) compare(valueType string, a, b any) (int, error) {
 	return value.AsInt(result), err
 }
 
-func (g *Grouping) compareAs(valueType string, a, b any) (_ int, err error) {
-	less := g.orders[valueType]
-	if less == nil {
-		if less, err = comparison("less", valueType); err != nil {
-			return 0, err
-		}
-		g.orders[valueType] = less
-	}
+func compareAs(valueType string, a, b any) int {
+	less := convert.Comparison("less", valueType)
 	switch x, y := argumentOf(a), argumentOf(b); {
 	case holds(less, x, y):
-		return -1, nil
+		return -1
 	case holds(less, y, x):
-		return 1, nil
+		return 1
 	}
-	return 0, nil
+	return 0
 }
 
-// comparison returns a relation between two values in the plain notation of a type.
-func comparison(is, valueType string) (convert.Function, error) {
-	return convert.New(value.JSON(value.Of("name", "comparison", "options", value.Of("is", is, "type", valueType))))
+func holds(relation func(a, b any) (bool, error), a, b any) bool {
+	result, err := relation(a, b)
+	return err == nil && result
 }
 
-func holds(relation convert.Function, a, b convert.Value) bool {
-	result, err := relation(convert.Arguments{a, b})
-	return err == nil && result.Text == "true"
-}
-
-func argumentOf(v any) convert.Value {
-	if number, ok := v.(value.Number); ok {
-		return convert.Value{Kind: convert.Literal, Text: string(number)}
+// argumentOf returns a number as it is, because no notation applies to it, and any other value as text.
+func argumentOf(v any) any {
+	if _, isNumber := v.(value.Number); isNumber {
+		return v
 	}
-	return convert.Value{Kind: convert.Text, Text: textOf(v)}
+	return textOf(v)
 }
