@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
@@ -79,7 +80,7 @@ func (e Editor) run(ctx context.Context, m model.Model, s integrationapi.Sample)
 	if err := errors.Join(errorAt(generated.Problems, "source.query"), errorAt(generated.Problems, "source.request")); err != nil && s.Fetch {
 		return nil, err
 	}
-	code := deploy.Source{Name: m.Name, Files: map[string][]byte{}}
+	code := deploy.Source{Name: m.Name, Files: map[string][]byte{engine.ModelModule: []byte(generated.Module)}}
 	for _, path := range generate.CodeFiles { // without the model, because an invalid one is previewed too
 		code.Files[path] = []byte(generated.Files[path])
 	}

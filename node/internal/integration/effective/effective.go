@@ -20,11 +20,11 @@ var runtimeFiles = []string{generate.IntegrationFile, generate.MainFile}
 const editedWarning = "changes of this file and corrections of the builder do not reach the package, because its code was edited; " +
 	"to run the file instead of that code, use signalbox generate --force"
 
-// Code returns what a package runs instead of its own code. Its Files are nil if the package is no integration, if it
-// was edited, or if its integration.yaml has Errors.
+// Code returns what a package runs instead of its own code, and in addition to it. Its Files are nil if the package is
+// no integration, if its edited code does not import its integration.yaml, or if that has Errors.
 func Code(files map[string][]byte) deploy.Generated {
 	text := files[model.File]
-	if text == nil || files[generate.IntegrationFile] == nil {
+	if text == nil || files[generate.IntegrationFile] == nil && !generate.ImportsModel(files) {
 		return deploy.Generated{}
 	}
 	m, err := generate.Parse(text)
@@ -42,10 +42,10 @@ func codeOf(files map[string][]byte, m model.Model, err error) deploy.Generated 
 		result = generate.Generate(m)
 	}
 	isCurrent := !slices.ContainsFunc(runtimeFiles, func(path string) bool { return stampOf(files[path]) != stampOf([]byte(result.Files[path])) })
-	switch {
-	case IsEdited(files) && isCurrent:
+	switch ignoresModel := IsEdited(files) && !generate.ImportsModel(files); {
+	case ignoresModel && isCurrent:
 		return deploy.Generated{}
-	case IsEdited(files):
+	case ignoresModel:
 		return deploy.Generated{Warnings: []engine.Message{{File: model.File, Text: editedWarning}}}
 	case err != nil:
 		return deploy.Generated{Errors: []engine.Message{{Text: err.Error()}}}
@@ -77,9 +77,12 @@ func stampOf(file []byte) string {
 	return string(bytes.Trim(line, "\r"))
 }
 
-// replacements omits a test that was edited or removed.
+// replacements omits a test that was edited or removed. An edited package gets only the module of its model.
 func replacements(files map[string][]byte, result generate.Result) map[string][]byte {
-	code := map[string][]byte{}
+	code := map[string][]byte{engine.ModelModule: []byte(result.Module)}
+	if IsEdited(files) {
+		return code
+	}
 	for _, path := range generate.CodeFiles {
 		if generate.Intact(string(files[path])) {
 			code[path] = []byte(result.Files[path])

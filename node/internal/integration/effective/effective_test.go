@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/engine"
 )
 
 const (
@@ -21,15 +22,20 @@ func yaml(source, target string) string {
 	return fmt.Sprintf("{name: a, source: {%s}, targets: [%s]}", source, target)
 }
 
-func packageOf(t testing.TB, text string) map[string][]byte {
+func generated(t testing.TB, text string) generate.Result {
 	t.Helper()
 	m, err := generate.Parse([]byte(text))
 	result := generate.Generate(m)
 	if err != nil || !generate.Valid(result.Problems) {
 		t.Fatalf("%s: %v %v", text, err, result.Problems)
 	}
+	return result
+}
+
+func packageOf(t testing.TB, text string) map[string][]byte {
+	t.Helper()
 	out := map[string][]byte{}
-	for path, content := range result.Files {
+	for path, content := range generated(t, text).Files {
 		out[path] = []byte(content)
 	}
 	return out
@@ -66,9 +72,30 @@ func TestChangedModel(t *testing.T) {
 				}
 				continue
 			}
-			if want := packageOf(t, c.after)[generate.IntegrationFile]; string(got.Files[generate.IntegrationFile]) != string(want) {
-				t.Errorf("%s: got the errors %v and the code\n%s", c.after, got.Errors, got.Files[generate.IntegrationFile])
+			if want := generated(t, c.after).Module; string(got.Files[engine.ModelModule]) != want {
+				t.Errorf("%s: got the errors %v and the module\n%s", c.after, got.Errors, got.Files[engine.ModelModule])
 			}
+		}
+	}
+}
+
+// earlierCode is an integration as earlier releases generated it, which does not import its model.
+const earlierCode = `import { message } from "@signalbox/sdk/integration";
+
+export const integration: Integration = {
+  name: "a",
+  source: message({ format: "json" }),
+  targets: [],
+};
+`
+
+func TestCodeOfEarlierRelease(t *testing.T) {
+	for source, wantError := range map[string]string{"channel: {}": "", "channel: {}, format: xml": "other settings", query: "another kind"} {
+		stored := packageOf(t, yaml(source, topic))
+		stored[generate.IntegrationFile] = []byte(generate.Stamp("//", earlierCode))
+		got := effective.Code(stored)
+		if (got.Files[engine.ModelModule] == nil) != (wantError != "") || !strings.Contains(fmt.Sprint(got.Errors), wantError) {
+			t.Errorf("%s: got %d files and the errors %v, want %q", source, len(got.Files), got.Errors, wantError)
 		}
 	}
 }
@@ -78,27 +105,31 @@ func TestEditedPackages(t *testing.T) {
 		return func(f map[string][]byte) { f[path] = append(f[path], "// mine\n"...) }
 	}
 	for name, c := range map[string]struct {
-		change             func(map[string][]byte)
-		replaced, warnings int
+		change                     func(map[string][]byte)
+		replaced, warnings, errors int
 	}{
-		"unedited":       {func(map[string][]byte) {}, 3, 0},
-		"added file":     {edit("src/mine.ts"), 3, 0},
-		"edited test":    {edit("src/main.test.ts"), 2, 0},
-		"edited service": {edit(generate.MainFile), 0, 0},
-		"edited mapping": {edit(generate.IntegrationFile), 0, 0},
-		"own service":    {func(f map[string][]byte) { delete(f, generate.MainFile) }, 0, 1},
-		"edited, with an invalid model": {func(f map[string][]byte) {
+		"unedited":       {func(map[string][]byte) {}, 4, 0, 0},
+		"added file":     {edit("src/mine.ts"), 4, 0, 0},
+		"edited test":    {edit("src/main.test.ts"), 3, 0, 0},
+		"edited service": {edit(generate.MainFile), 1, 0, 0},
+		"wrapped parts":  {edit(generate.IntegrationFile), 1, 0, 0},
+		"own service":    {func(f map[string][]byte) { delete(f, generate.MainFile) }, 1, 1, 0},
+		"own mapping":    {func(f map[string][]byte) { f[generate.IntegrationFile] = []byte(earlierCode) }, 0, 1, 0},
+		"wrapped parts of an invalid model": {func(f map[string][]byte) {
 			edit(generate.IntegrationFile)(f)
 			f[model.File] = []byte("name: [")
-		}, 0, 1},
+		}, 0, 0, 1},
+		"own mapping, with an invalid model": {func(f map[string][]byte) {
+			f[generate.IntegrationFile], f[model.File] = []byte(earlierCode), []byte("name: [")
+		}, 0, 1, 0},
 		"unrelated file of that name": {func(f map[string][]byte) {
 			clear(f)
 			f[model.File], f["src/main.ts"] = []byte("partner: acme"), []byte("export {};")
-		}, 0, 0},
+		}, 0, 0, 0},
 	} {
 		stored := packageOf(t, yaml("channel: {}", topic))
 		c.change(stored)
-		if got := effective.Code(stored); len(got.Files) != c.replaced || len(got.Warnings) != c.warnings || got.Errors != nil {
+		if got := effective.Code(stored); len(got.Files) != c.replaced || len(got.Warnings) != c.warnings || len(got.Errors) != c.errors {
 			t.Errorf("%s: got %d files, the warnings %v and the errors %v", name, len(got.Files), got.Warnings, got.Errors)
 		}
 	}

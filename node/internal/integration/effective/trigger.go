@@ -16,16 +16,25 @@ import (
 // These patterns match the unedited code of every release.
 var (
 	serviceName  = regexp.MustCompile(`(?m)^  name: (".*"),\r?$`)
-	sourceCall   = regexp.MustCompile(`(?s)\nexport const integration: .*?\n  source: (\w+)\((.*?)\n  \w`)
+	inputComment = regexp.MustCompile(`(?m)^// Input: (.*)`)
+	sourceCall   = regexp.MustCompile(`(?s)\nexport const integration: .*?\n  source: (?:message|unpack)\((.*?)\n  \w`) // of earlier releases
 	sourceOption = regexp.MustCompile(`[{,]\s+(format|charset|attachments): ("(?:[^"\\]|\\.)*")`)
 )
 
 // triggerErrors rejects a model that needs other definitions than the package's stored code. Both are generated
-// together, so the code shows which channel, job and queues accompany the package, on any cluster.
+// together, so the code shows which channel, job and queues accompany the package, on any cluster. An edited file shows
+// nothing.
 func triggerErrors(files map[string][]byte, m model.Model, result generate.Result) []engine.Message {
 	storedMain, main := string(files[generate.MainFile]), result.Files[generate.MainFile]
-	readsInput, stored := sourceOf(string(files[generate.IntegrationFile]), m.Source)
-	needsInput, _ := sourceOf(result.Files[generate.IntegrationFile], m.Source)
+	storedCode, code := string(files[generate.IntegrationFile]), result.Files[generate.IntegrationFile]
+	if !generate.Intact(storedMain) {
+		storedMain = main
+	}
+	if !generate.Intact(storedCode) {
+		storedCode = code
+	}
+	readsInput, stored := sourceOf(storedCode, m.Source)
+	needsInput, _ := sourceOf(code, m.Source)
 	acknowledges := func(code string) bool { return strings.Contains(code, "message?.tcp") }
 	var what string
 	switch {
@@ -52,12 +61,15 @@ func servicesOf(main string) (names []string) {
 
 // sourceOf reports whether code reads the input of its call, and returns s with the format that it reads.
 func sourceOf(code string, s model.Source) (readsInput bool, _ model.Source) {
-	call := sourceCall.FindStringSubmatch(code)
-	if call == nil || call[1] != "message" && call[1] != "unpack" {
+	settings := inputComment.FindStringSubmatch(code)
+	if settings == nil {
+		settings = sourceCall.FindStringSubmatch(code)
+	}
+	if settings == nil {
 		return false, s
 	}
 	options := map[string]string{}
-	for _, match := range sourceOption.FindAllStringSubmatch(call[2], -1) {
+	for _, match := range sourceOption.FindAllStringSubmatch(settings[1], -1) {
 		var value string
 		if json.Unmarshal([]byte(match[2]), &value) == nil {
 			options[match[1]] = value

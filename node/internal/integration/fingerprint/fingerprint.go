@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/pipeline/memory"
 )
@@ -31,7 +32,7 @@ func Targets(m model.Model) []memory.Target {
 }
 
 // Edited describes the targets of a package whose code was edited. Any change of that code may affect them, and any of
-// them may have an effect that must not repeat.
+// them may have an effect that must not repeat. If the code imports the model, a target also depends on its settings.
 func Edited(m model.Model, files map[string][]byte) (targets []memory.Target) {
 	var code strings.Builder
 	for _, path := range slices.Sorted(maps.Keys(files)) {
@@ -39,8 +40,12 @@ func Edited(m model.Model, files map[string][]byte) (targets []memory.Target) {
 			code.WriteString(strings.ReplaceAll(string(files[path]), "\r\n", "\n"))
 		}
 	}
-	for _, t := range m.Targets {
-		targets = append(targets, memory.Target{Name: t.Name, Digest: digest(code.String())})
+	settings := make([]memory.Target, len(m.Targets))
+	if generate.ImportsModel(files) {
+		copy(settings, Targets(m))
+	}
+	for i, t := range m.Targets {
+		targets = append(targets, memory.Target{Name: t.Name, Digest: digest(code.String() + settings[i].Digest)})
 	}
 	return targets
 }

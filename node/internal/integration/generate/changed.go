@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/odb/timetable"
 )
 
@@ -17,7 +19,7 @@ const minRetention = 24 * time.Hour
 var volatileValue = regexp.MustCompile(`\bmeta\.(time|run|line|file|stem)\b|\bDate\.now\b|\bnew Date\(\)|\bMath\.random\b`)
 
 // changed returns the step that skips unchanged records.
-func (g *generator) changed(at string, step *model.Changed) deferred {
+func (g *generator) changed(at string, step *model.Changed) deferred[pipeline.Step] {
 	switch {
 	case step != g.m.ChangedStep():
 		g.fail(at, "duplicate", "name", "changed")
@@ -32,44 +34,38 @@ func (g *generator) changed(at string, step *model.Changed) deferred {
 		compare := slices.Compact(slices.Sorted(slices.Values(step.Compare)))
 		o := g.changedOptions(at, step, compare)
 		mark := g.markComparedStep()
-		return func() string {
-			if fields := g.comparedFields(mark, step, compare); len(fields) > 0 {
-				o.set("fields", array(fields))
-			}
-			return g.call("changed", o.String())
+		return func() pipeline.Step {
+			o.Fields = g.comparedFields(mark, step, compare)
+			return pipeline.Step{Changed: o}
 		}
 	}
 	return nil
 }
 
-func (g *generator) changedOptions(at string, step *model.Changed, compare []string) (o object) {
+func (g *generator) changedOptions(at string, step *model.Changed, compare []string) *pipeline.Changed {
 	s := recordScope()
-	var values []string
+	var values []expr.Expr
 	for i, path := range step.Key {
 		code := g.read(s, index(at+".key", i), path).code
 		if !g.isTable() { // an XML element can have attributes, and JSON can have a list instead of a value
-			code = g.call("text", code)
+			code = asText(code)
 		}
 		values = append(values, code)
 	}
 	for _, path := range compare {
-		value, _ := g.readAll(s, index(at+".compare", slices.Index(step.Compare, path)), path)
-		values = append(values, value.code)
+		o, _ := g.readAll(s, index(at+".compare", slices.Index(step.Compare, path)), path)
+		values = append(values, o.code)
 	}
-	o.set("key", array(mapped(step.Key, quote)))
-	if len(compare) > 0 {
-		o.set("compare", array(mapped(compare, quote)))
-	} else {
-		values = append(values, "record")
+	if len(compare) == 0 {
+		values = append(values, expr.Record)
 	}
 	if step.ForgetAfter != "" {
 		if retention, err := timetable.ParseDuration(step.ForgetAfter); err != nil || retention < minRetention {
 			g.fail(at+".forget_after", "changed_retention")
 		}
-		o.set("forgetAfter", quote(step.ForgetAfter))
 	}
-	o.set("read", s.arrow(g.shapeCheck(s, "changed"), array(values)))
-	return o
+	read := expr.Func[[]any](expr.List(values...).After(g.shapeCheck(s)...))
+	return &pipeline.Changed{Key: step.Key, Compare: compare, ForgetAfter: step.ForgetAfter, Read: read, UsesMeta: s.meta}
 }
 
 // warnOfVolatile warns of each compared field that would make every record count as changed.

@@ -1,11 +1,14 @@
 package generate
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 // The step changed compares a field as the later parts read it: by its type if they all convert it, untrimmed if any
@@ -14,8 +17,8 @@ import (
 // fieldRead is one use of a field's value.
 type fieldRead struct {
 	path, inRow model.Path
-	code        string
-	added       bool // by a step
+	key         string // of its expression
+	added       bool   // by a step
 	exact       bool
 	conversion  *columns.Conversion // to the plain notation of its type, if that is all it is used for
 }
@@ -37,11 +40,11 @@ func (g *generator) markComparedStep() (at comparedStep) {
 	return at
 }
 
-// noteConversion notes how the latest read with an operand's code is converted.
+// noteConversion notes how the latest read with an operand's expression is converted.
 func (g *generator) noteConversion(o operand, f model.Field, c columns.Context) {
 	for i := len(g.demand.reads) - 1; i >= 0 && isParsed(f.Type); i-- {
 		read := &g.demand.reads[i]
-		if read.code != o.code || read.conversion != nil {
+		if read.key != o.code.Key || read.conversion != nil {
 			continue
 		}
 		conversion := columns.Convert(model.Field{Type: widened(f.Type), Value: &model.Value{Read: o.read}}, columns.Context{Source: c.Source, Plain: c.Plain})
@@ -92,21 +95,18 @@ func (g *generator) needsWholeRecord(at comparedStep) bool {
 	return g.demand.expressions > at.expressions || g.m.Source.Format == "bytes" || slices.ContainsFunc(g.m.Targets, passesOn)
 }
 
-// comparedFields returns the SDK's ComparedField for each field of the step, or nil to compare the whole record. It
-// requires the code of all later parts.
-func (g *generator) comparedFields(at comparedStep, step *model.Changed, listed []string) (fields []string) {
+// comparedFields returns [pipeline.Changed.Fields], or nil to compare the whole record. It requires all later parts.
+func (g *generator) comparedFields(at comparedStep, step *model.Changed, listed []string) (fields []any) {
 	reads := g.laterReads(at)
 	for _, text := range listed {
-		p := g.quietPath(text)
-		var o object
+		p, o := g.quietPath(text), value.Of()
 		if listsOf(p) != nil {
-			o.set("path", "[0]")
+			o = o.With("path", []any{pipeline.Each})
 		}
 		if g.demand.expressions > at.expressions {
 			reads = append(reads, fieldRead{path: p, exact: true})
 		}
-		o = append(o, readOptions(reads, p)...)
-		fields = append(fields, append(o, g.ifEmpty(g.stateInputs(p))...).String())
+		fields = append(fields, o.Merge(readOptions(reads, p)).Merge(g.ifEmpty(g.stateInputs(p))))
 	}
 	if len(listed) > 0 || g.needsWholeRecord(at) {
 		return fields
@@ -116,28 +116,29 @@ func (g *generator) comparedFields(at comparedStep, step *model.Changed, listed 
 	if !slices.ContainsFunc(reads, func(read fieldRead) bool { return !slices.Contains(key, read.path.String()) }) {
 		return nil
 	}
+	// The stored digests depend on this order, including the line breaks of long literals.
+	byLiteral := map[string]any{}
 	for _, read := range reads {
-		o, ok := g.locationOf(read.path)
-		if !ok {
+		o := g.locationOf(read.path)
+		if o == nil {
 			return nil
 		}
-		o = append(o, readOptions(reads, read.path)...)
+		o = o.Merge(readOptions(reads, read.path))
 		if _, isComputed := g.computeStepOf(read.path); isComputed {
-			o = append(o, g.ifEmpty(g.stateInputs(read.path))...)
+			o = o.Merge(g.ifEmpty(g.stateInputs(read.path)))
 		}
-		fields = append(fields, o.String())
+		byLiteral[literal(o)] = o
 	}
-	return slices.Compact(slices.Sorted(slices.Values(fields)))
+	return mapped(slices.Sorted(maps.Keys(byLiteral)), func(text string) any { return byLiteral[text] })
 }
 
-// locationOf returns the settings with which the node finds a field in a record, or false if it cannot.
-func (g *generator) locationOf(p model.Path) (o object, ok bool) {
+// locationOf returns the settings with which the step finds a field in a record, or nil if it cannot.
+func (g *generator) locationOf(p model.Path) *value.Object {
 	if g.m.Source.Format != "hl7" || strings.HasPrefix(p[0].Name, "$") && p[0] != rowsPath[0] {
 		if p[len(p)-1].Name == "#text" { // it includes the text of child elements
 			p = p[:len(p)-1]
 		}
-		o.set("path", literal(p))
-		return o, true
+		return value.Of("path", append([]any{}, pathOf(p)...))
 	}
 	name := p[0].Name
 	if p.HL7List() != "" && len(p) > 2 {
@@ -145,43 +146,40 @@ func (g *generator) locationOf(p model.Path) (o object, ok bool) {
 	}
 	parts := hl7FieldName.FindStringSubmatch(name)
 	if parts == nil || strings.Contains(p.String(), "$") {
-		return nil, false
+		return nil
 	}
-	o.set("segment", quote(strings.TrimSuffix(parts[1]+"."+parts[2], ".")))
-	o.option("ordered", p.HL7List() != "")
-	return o, true
-}
-
-// readOptions returns the settings with which two values of a field are equal for all its reads.
-func readOptions(reads []fieldRead, p model.Path) (o object) {
-	var converters []string
-	for _, read := range reads {
-		switch {
-		case !slices.Equal(read.path, p):
-		case read.exact:
-			o.set("exact", "true")
-			return o
-		case read.conversion == nil:
-			converters = append(converters, "")
-		default:
-			converters = append(converters, converterSpec(*read.conversion))
-		}
-	}
-	if converters = slices.Compact(converters); len(converters) == 1 && converters[0] != "" {
-		o.set("converter", converters[0])
+	o := value.Of("segment", strings.TrimSuffix(parts[1]+"."+parts[2], "."))
+	if p.HL7List() != "" {
+		return o.With("ordered", true)
 	}
 	return o
 }
 
-// converterSpec returns the code of the name and the options by which the node finds a converter.
-func converterSpec(conversion columns.Conversion) string {
-	var converter, options object
-	for _, option := range conversion.Options {
-		options.set(option.Name, literal(option.Value))
+// readOptions returns the settings with which two values of a field are equal for all its reads, or nil.
+func readOptions(reads []fieldRead, p model.Path) *value.Object {
+	var converters []*value.Object
+	isText := false
+	for _, read := range reads {
+		switch {
+		case !slices.Equal(read.path, p):
+		case read.exact:
+			return value.Of("exact", true)
+		case read.conversion == nil:
+			isText = true
+		default:
+			converters = append(converters, converterSpec(*read.conversion))
+		}
 	}
-	converter.set("name", quote(conversion.Factory))
-	converter.set("options", options.String())
-	return converter.String()
+	isSame := func(a, b *value.Object) bool { return value.JSON(a) == value.JSON(b) }
+	if converters = slices.CompactFunc(converters, isSame); len(converters) == 1 && !isText {
+		return value.Of("converter", converters[0])
+	}
+	return nil
+}
+
+// converterSpec returns the name and the options by which a step finds a converter.
+func converterSpec(conversion columns.Conversion) *value.Object {
+	return value.Of("name", conversion.Factory, "options", optionsOf(conversion))
 }
 
 // stateInputs returns the fields that decide whether an empty value at a path is absent, null or empty text.
@@ -199,15 +197,15 @@ func (g *generator) stateInputs(p model.Path) (inputs []model.Path) {
 	return inputs
 }
 
-func (g *generator) ifEmpty(inputs []model.Path) (o object) {
-	var fields []string
+func (g *generator) ifEmpty(inputs []model.Path) *value.Object {
+	var fields []any
 	for _, p := range inputs {
-		if location, ok := g.locationOf(p); ok {
-			fields = append(fields, location.String())
+		if location := g.locationOf(p); location != nil {
+			fields = append(fields, location)
 		}
 	}
-	if len(fields) > 0 {
-		o.set("ifEmpty", array(fields))
+	if fields == nil {
+		return nil
 	}
-	return o
+	return value.Of("ifEmpty", fields)
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/pipeline/columns"
 )
@@ -17,34 +18,33 @@ const (
 	emptyTests = "empty, not_empty"
 )
 
-// condition returns code that needs no parentheses as the operand of an operator.
-func (g *generator) condition(s scope, at string, c model.Condition) string {
+func (g *generator) condition(s scope, at string, c model.Condition) expr.Expr {
 	s.depth++
 	if !g.limit(at, s.depth, maxNesting) || !g.oneOf(at, "field, all, any, expression", c.Field != "", len(c.All) > 0, len(c.Any) > 0, c.Expression != "") {
-		return "true"
+		return expr.True
 	}
-	parts, name, operator := c.All, ".all", " && "
+	parts, name, combine := c.All, ".all", expr.All
 	switch {
 	case c.Field != "":
 		return g.comparison(s, at, c)
 	case c.Expression != "":
-		return "Boolean(" + g.expression(s, at+".expression", c.Expression) + ")"
+		return isTruthy(g.expression(s, at+".expression", c.Expression))
 	case len(c.Any) > 0:
-		parts, name, operator = c.Any, ".any", " || "
+		parts, name, combine = c.Any, ".any", expr.Any
 	}
 	if !g.limit(at+name, len(parts), maxArguments) {
-		return "true"
+		return expr.True
 	}
-	codes := make([]string, len(parts))
+	codes := make([]expr.Expr, len(parts))
 	for i, part := range parts {
 		codes[i] = g.condition(s, index(at+name, i), part)
 	}
-	return "(" + strings.Join(codes, operator) + ")"
+	return combine(codes...)
 }
 
-func (g *generator) comparison(s scope, at string, c model.Condition) string {
+func (g *generator) comparison(s scope, at string, c model.Condition) expr.Expr {
 	if g.requireChoice(at+".is", c.Is, equalities+", "+orderings+", "+textTests+", "+emptyTests) == "" {
-		return "true"
+		return expr.True
 	}
 	s.tolerant = s.tolerant || among(c.Is, emptyTests)
 	left := g.read(s, at+".field", c.Field)
@@ -64,23 +64,22 @@ func (g *generator) comparison(s scope, at string, c model.Condition) string {
 	}
 	typ := g.comparedType(at, c, left, right)
 	before, folds := g.errors, g.ignoresCase(at, c, typ)
-	convert := func(at string, o operand) string {
+	convert := func(at string, o operand) expr.Expr {
 		if folds {
-			return g.call("foldCase", o.code)
+			return foldCase(o.code)
 		}
 		return g.convert(at, o, typ)
 	}
-	args := mapped(right, func(o operand) string { return convert(at+".value", o) })
+	args := mapped(right, func(o operand) expr.Expr { return convert(at+".value", o) })
 	switch {
 	case g.errors > before:
-		return "true"
+		return expr.True
 	case c.Is == "one_of":
-		args = []string{g.hoist("accepted", c.Field, array(args))}
-	case c.Other == "" && len(args) == 1 && args[0] != right[0].code:
-		args[0] = g.hoist("bound", c.Field, args[0])
+		args = []expr.Expr{expr.List(args...).Once()}
+	case c.Other == "" && len(args) == 1:
+		args[0] = args[0].Once()
 	}
-	compare := g.hoist("is", c.Is+" "+typ, g.call("comparison", quote(c.Is), quote(typ)))
-	return compare + "(" + strings.Join(slices.Insert(args, 0, convert(at+".field", left)), ", ") + ")"
+	return compare(c.Is, typ, slices.Insert(args, 0, convert(at+".field", left)))
 }
 
 func (g *generator) comparedType(at string, c model.Condition, left operand, right []operand) string {

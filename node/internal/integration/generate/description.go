@@ -43,5 +43,10 @@ func Load(text string, evaluate pipeline.Evaluator) (pipeline.Program, error) {
 	}
 	s := &d.Model.Source
 	s.Channel, s.Job, s.QueryRows, s.Probe, s.PastedQuery = d.Channel, d.Job, d.QueryRows, d.Probe, d.PastedQuery
-	return pipeline.Program{}, fmt.Errorf("cannot compile yet: %v", evaluate == nil)
+	g := newGenerator(d.Model)
+	g.evaluate = evaluate
+	if d.HasErrors {
+		g.errors++
+	}
+	return g.compile(), nil
 }

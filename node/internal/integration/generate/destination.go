@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 )
 
 // targetDestination is what identifies a target after it is renamed.
@@ -36,18 +37,14 @@ func destinationOf(t model.Target) targetDestination {
 	return targetDestination{}
 }
 
-// destination returns the code of a target's Destination.
-func (g *generator) destination(t model.Target) string {
+func (g *generator) destination(t model.Target) *store.Destination {
 	d := destinationOf(t)
-	var o object
-	o.set("kind", quote(d.kind))
-	o.option("connection", d.connection)
-	o.set("address", quote(d.address))
+	stored := &store.Destination{Kind: d.kind, Connection: d.connection, Address: d.address}
 	if slices.ContainsFunc(g.m.Targets, func(other model.Target) bool { return other.Name != t.Name && destinationOf(other) == d }) {
 		t.Name = ""
 		settings, _ := json.Marshal(t) // the model was decoded from JSON
 		sum := sha256.Sum256(settings)
-		o.set("mapping", quote(hex.EncodeToString(sum[:4])))
+		stored.Mapping = hex.EncodeToString(sum[:4])
 	}
-	return o.String()
+	return stored
 }

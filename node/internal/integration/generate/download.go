@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/source/download"
 )
 
 // fileNameMeta finds the metadata that has the name of a file or zip entry, in a path or an expression.
@@ -85,19 +87,23 @@ func storedExtensions(m model.Model) (extensions []string) {
 	return extensions
 }
 
-func (g *generator) download() deferred {
-	r, s, before := *g.m.Source.Request, runScope(), g.errors
+func (g *generator) download() deferred[pipeline.Source] {
+	r, before := *g.m.Source.Request, g.errors
 	records := r.Records
 	r.Records, r.Paging = "", nil
-	o := g.request("source.request", &r)
-	if params := g.parameters(s, "source.request.params", r.Params); len(params) > 0 {
-		o.set("params", s.arrow(nil, params.String()))
-	}
+	g.request("source.request", &r)
+	params := g.runParameters("source.request.params", r.Params)
 	if g.errors > before {
-		return func() string { return "() => []" }
+		return unfinishedSource
 	}
-	o.option("extensions", storedExtensions(g.m))
-	o.option("probe", g.m.Source.Probe)
-	o = append(o, g.readingOptions("source.request.records", records)...)
-	return g.reading("download", o)
+	o := download.Options{
+		Connection: r.Connection, Path: r.Path, Params: params, AllowPartial: r.AllowPartial,
+		Extensions: storedExtensions(g.m), Probe: g.m.Source.Probe,
+	}
+	reading := g.reading("source.request.records", records)
+	return func() pipeline.Source {
+		o.Options = reading()
+		whole, parts := g.fileColumns()
+		return download.New(o, whole, parts)
+	}
 }

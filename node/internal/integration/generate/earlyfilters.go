@@ -4,18 +4,19 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
 )
 
-// earlyFilters returns the options with which the source skips a message or a file before it reads it. They repeat the
-// leading filters that use only metadata. It requires the code of the steps.
-func (g *generator) earlyFilters() (o object) {
+// earlyFilters returns the conditions with which the source skips a message or a file before it reads it. They repeat the
+// leading filters that use only metadata. Both may be nil. It requires the steps.
+func (g *generator) earlyFilters() (only, onlyFiles pipeline.MetaFunc[bool]) {
 	if g.errors > 0 || !g.canFailBeforeSteps() {
-		return nil
+		return nil, nil
 	}
-	var ofMessage, ofFile []string
+	var ofMessage, ofFile []expr.Expr
 	s := runScope()
-	s.meta = true
 	varies := func(path string) bool { return variesInRun(g.m.Source, path) }
 	for i, step := range g.m.Steps {
 		if step.Filter == nil {
@@ -37,12 +38,12 @@ func (g *generator) earlyFilters() (o object) {
 		}
 	}
 	if len(ofMessage) > 0 {
-		o.set("only", s.arrow(nil, strings.Join(ofMessage, " && ")))
+		only = expr.MetaFunc[bool](expr.All(ofMessage...))
 	}
 	if len(ofFile) > 0 && g.m.Source.Entries == "" { // the names would be those of the entries
-		o.set("onlyFiles", s.arrow(nil, strings.Join(ofFile, " && ")))
+		onlyFiles = expr.MetaFunc[bool](expr.All(ofFile...))
 	}
-	return o
+	return only, onlyFiles
 }
 
 // canFailBeforeSteps reports whether the service parses its input. Any other input reaches the filter anyway, which

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
 )
 
 const (
@@ -236,6 +237,18 @@ func namesOf(p model.Path) (names []string) {
 		}
 	}
 	return names
+}
+
+// pathOf returns a path in the form that a run uses. That of the record itself is nil.
+func pathOf(p model.Path) (steps pipeline.Path) {
+	for _, segment := range p {
+		if segment.List {
+			steps = append(steps, pipeline.Each)
+		} else {
+			steps = append(steps, segment.Name)
+		}
+	}
+	return steps
 }
 
 func appendPath(paths []model.Path, p model.Path) []model.Path {

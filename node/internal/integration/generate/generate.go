@@ -1,16 +1,17 @@
-// Package generate turns integration.yaml into a TypeScript package and its channel or job.
-// One pass validates a model and writes its code, so both always agree. It performs no I/O.
+// Package generate validates integration.yaml, compiles it into a [pipeline.Program], and writes the files and the
+// channel or job of its package. One pass validates and compiles a model, so both always agree. It performs no I/O.
 package generate
 
 import (
 	"cmp"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
@@ -33,10 +34,6 @@ const (
 	testFile        = "src/main.test.ts"
 )
 
-// sdkLevel is a constant of this release's SDK. All generated code imports it, so it is deployed only after a
-// completed upgrade, and a node of an earlier release cannot compile it.
-const sdkLevel = "sdkLevel3"
-
 // CodeFiles lists the generated source files. It is read-only.
 var CodeFiles = []string{IntegrationFile, MainFile, testFile}
 
@@ -52,14 +49,6 @@ type Result struct {
 	Expressions int       // the number of functions that need a script
 	Services    []Service // the main one, followed by those of the queues
 	Module      string    // the TypeScript that stands for an import of [model.File]
-}
-
-// Service is a service of [MainFile].
-type Service struct {
-	Name, Doc, Timeout string
-	Queue              int  // the index of the queue that it delivers, or -1 if it runs the integration
-	OmitsTCPResult     bool // it returns nothing for a TCP message, because a result would replace the acknowledgement
-	Uses               []service.Use
 }
 
 // Definition is the channel or job of an integration.
@@ -82,26 +71,32 @@ func Stages(m model.Model) []model.Stage {
 	return g.stages
 }
 
-// Generate returns the package of a model. An invalid model gets code for a preview, in which an
+// Generate returns the package of a model. An invalid model is compiled for a preview, in which an
 // invalid step passes its records on, an invalid field is empty, and an invalid target cannot write.
 func Generate(m model.Model) Result {
 	g := newGenerator(m)
 	r := Result{Service: g.serviceName(), Definitions: g.definitions()}
-	r.Files = map[string]string{IntegrationFile: g.integrationCode(), MainFile: g.mainCode(r.Service), testFile: g.testCode()}
+	description, describeErr := describe(m, g.errors > 0)
+	g.writesTests = true
+	g.compile()
+	r.Description, r.Expressions, r.Services, r.Module = description, len(g.scripts), g.services(r.Service), g.moduleCode(description)
+	r.Files = map[string]string{IntegrationFile: g.integrationCode(description), MainFile: g.mainCode(r.Services), testFile: g.testCode()}
 	r.Queues = g.queueDefinitions()
 	for name, code := range r.Files {
 		r.Files[name] = Stamp("//", code)
 	}
 	text, err := Marshal(m)
-	g.check("", err)
+	g.check("", cmp.Or(err, describeErr))
 	r.Files[model.File], r.Problems = string(text), g.problems
 	return r
 }
 
 type generator struct {
 	report
-	module
 	m model.Model
+
+	scripts  []script           // the expressions, by their index in evaluate
+	evaluate pipeline.Evaluator // nil unless the program will run
 
 	fields  []model.SourceField // at the current stage, without metadata
 	known   map[string]origin   // by path
@@ -113,7 +108,7 @@ type generator struct {
 
 	computeSteps   map[string]int // by the path of their field
 	onlyEmptySteps map[int]bool   // see [generator.isOnlyEmpty]
-	computedStates map[int]computedState
+	computedStates map[int]expr.Expr
 
 	columns   []string      // that a table must have
 	notations []notationUse // of the conversions so far
@@ -121,10 +116,14 @@ type generator struct {
 	demand    demand
 	usesRows  bool
 	external  bool // the mapping needs a connection or a dictionary
-	uses      []string
-	tests     []string
-	testsHL7  bool // a test needs [hl7TestImports]
+	uses      []service.Use
 	queues    []queue
+
+	anyValue *valuesCheck
+
+	writesTests bool
+	tests       []string
+	testsHL7    bool // a test needs [hl7TestImports]
 
 	responses []response // of the targets so far
 	late      lateness
@@ -132,8 +131,8 @@ type generator struct {
 }
 
 func newGenerator(m model.Model) *generator {
-	g := &generator{m: m, module: newModule(), known: map[string]origin{}, report: report{problems: []model.Problem{}}}
-	g.computeSteps, g.onlyEmptySteps, g.computedStates = map[string]int{}, map[int]bool{}, map[int]computedState{}
+	g := &generator{m: m, anyValue: &valuesCheck{}, known: map[string]origin{}, report: report{problems: []model.Problem{}}}
+	g.computeSteps, g.onlyEmptySteps, g.computedStates = map[string]int{}, map[int]bool{}, map[int]expr.Expr{}
 	if m.Version != 0 {
 		g.choice("version", strconv.Itoa(m.Version), strconv.Itoa(model.Version))
 	}
@@ -160,45 +159,22 @@ func (g *generator) serviceName() string {
 	return name
 }
 
-func (g *generator) integrationCode() string {
-	read, keys, steps, targets := g.reader(), g.keys(), g.steps(), g.targets()
-	var o object
-	o.set("name", quote(g.m.Name))
-	o.set("source", read())
-	o.option("notation", notationOf(g.m.Source))
-	if len(keys) > 0 {
-		o.set("keys", keys.String())
+// compile validates the source, the steps and the targets, and returns their program.
+func (g *generator) compile() pipeline.Program {
+	source, keys, steps, targets := g.reader(), g.keys(), g.steps(), g.targets()
+	in := &pipeline.Integration{
+		Name: g.m.Name, Source: source(), Notation: notationOf(g.m.Source), Keys: keys, KeyPaths: g.keyPaths(),
+		Steps: mapped(steps, func(step deferred[pipeline.Step]) pipeline.Step { return step() }), Targets: targets, SDKLevel: pipeline.SDKLevel,
 	}
-	if paths := g.keyPaths(); len(paths) > 0 {
-		o.set("keyPaths", paths.String())
-	}
-	if len(steps) > 0 {
-		o.set("steps", array(mapped(steps, func(step deferred) string { return step() })))
-	}
-	o.set("targets", array(targets))
 	g.warnOfHeldWrites()
-	o.option("onInvalid", g.onInvalid())
-	o.option("onEmpty", g.choice("source.on_empty", g.m.Source.OnEmpty, "skip, write, fail"))
-	if len(g.uses) > 0 {
-		o.set("uses", arrow("ctx", array(g.uses)))
-	}
-	g.imports[sdkLevel] = true
-	o.set("sdkLevel", sdkLevel)
-	return g.source("export const integration: " + g.importType("Integration") + " = " + o.String() + ";\n")
+	in.OnInvalid, in.OnEmpty = g.onInvalid(), g.choice("source.on_empty", g.m.Source.OnEmpty, "skip, write, fail")
+	return pipeline.Program{Integration: in, Queues: mapped(g.queues, func(q queue) *pipeline.Queue { return q.receiver })}
 }
 
-// dependOn adds a call that never runs. Promotion and the flow map find dependencies by such calls.
-func (g *generator) dependOn(function, name string, more ...string) {
-	call := function + "(" + strings.Join(slices.Insert(more, 0, quote(name)), ", ") + ")"
-	if name != "" && !slices.Contains(g.uses, call) {
-		g.uses = append(g.uses, call)
-	}
-}
+// deferred returns a part that depends on the fields that later parts use.
+type deferred[T any] func() T
 
-// deferred returns code that depends on the fields that later parts use.
-type deferred func() string
-
-func (g *generator) keys() (o object) {
+func (g *generator) keys() (keys []pipeline.Key) {
 	if !g.limit("keys", len(g.m.Keys), maxKeys) {
 		return nil
 	}
@@ -208,43 +184,29 @@ func (g *generator) keys() (o object) {
 		s.tolerant = true
 		key, _ := g.readAll(s, at, g.m.Keys[name])
 		if g.errors == before {
-			o.set(name, s.arrow(nil, key.code))
+			keys = append(keys, pipeline.Key{Name: name, Read: expr.Func[any](key.code)})
 		}
 	}
-	return o
+	return inKeyOrder(keys, func(k pipeline.Key) string { return k.Name })
 }
 
-func (g *generator) keyPaths() (o object) {
-	for _, name := range slices.Sorted(maps.Keys(g.m.Keys)) {
-		if path := g.m.Keys[name]; path != name {
-			o.set(name, quote(path))
-		}
-	}
-	return o
+func (g *generator) keyPaths() map[string]string {
+	paths := maps.Clone(g.m.Keys)
+	maps.DeleteFunc(paths, func(name, path string) bool { return path == name })
+	return paths
 }
 
-const mainTemplate = `import { service } from "@signalbox/sdk";
-import { run } from "@signalbox/sdk/integration";
-import { integration } from "./integration";
+// inKeyOrder orders parts as an object orders its keys: integers come first.
+func inKeyOrder[T any](parts []T, nameOf func(T) string) []T {
+	shape := value.NewShape(mapped(parts, nameOf)...)
+	slices.SortStableFunc(parts, func(a, b T) int { return shape.Index(nameOf(a)) - shape.Index(nameOf(b)) })
+	return parts
+}
 
-export const main = service({
-  name: %s,
-  doc: %s,
-  timeout: %s,
-  %s,
-});
-`
-
-const tcpHandler = `handle(ctx, input) {
-    const counts = run(ctx, input, integration);
-    // A result would replace the channel's acknowledgement.
-    return ctx.message?.tcp ? undefined : counts;
-  }`
-
-func (g *generator) mainCode(service string) string {
-	handler := "handle: (ctx, input) => run(ctx, input, integration)"
-	if transportOf(g.m.Source) == "tcp" {
-		handler = tcpHandler
+func mapped[T, U any](list []T, f func(T) U) []U {
+	out := make([]U, len(list))
+	for i, element := range list {
+		out[i] = f(element)
 	}
-	return g.withQueueServices(fmt.Sprintf(mainTemplate, quote(service), quote("Runs the integration "+g.m.Name+"."), quote(serviceTimeout), handler))
+	return out
 }

@@ -50,6 +50,35 @@ func mustParse(t *testing.T, text string) model.Model {
 	return m
 }
 
+func mustLoad(t *testing.T, r Result) *pipeline.Integration {
+	t.Helper()
+	program, err := Load(r.Description, nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return program.Integration
+}
+
+// mapRecord returns the JSON of what the first target receives for a record that has passed the steps.
+func mapRecord(t *testing.T, in *pipeline.Integration, record any) string {
+	t.Helper()
+	run := &pipeline.Run{Call: pipeline.NewCall(pipeline.Environment{}), Meta: &pipeline.Meta{}}
+	results, err := in.Targets[0].Map(run, record, run.Meta)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return value.JSON(results)
+}
+
+// sourceOf returns the files that a node builds.
+func sourceOf(name string, r Result) engine.Source {
+	source := engine.Source{Name: name, Files: map[string][]byte{engine.ModelModule: []byte(r.Module)}}
+	for path, text := range r.Files {
+		source.Files[path] = []byte(text)
+	}
+	return source
+}
+
 const resultsTest = `
 import { preview as previewCase } from "@signalbox/sdk/integration";
 test("results", () => {
@@ -84,11 +113,7 @@ func TestGeneratedCode(t *testing.T) {
 				}
 			}
 			r.Files[testFile] += fmt.Sprintf(resultsTest, quote(c["records"]), quote(c["rejected"]), quote(c["results"]))
-			source := engine.Source{Name: name, Files: map[string][]byte{}}
-			for path, text := range r.Files {
-				source.Files[path] = []byte(text)
-			}
-			report, err := e.Test(t.Context(), source, engine.TestOptions{Timeout: time.Minute})
+			report, err := e.Test(t.Context(), sourceOf(name, r), engine.TestOptions{Timeout: time.Minute})
 			if err != nil || len(report.Tests) < 2 {
 				t.Errorf("ran %d tests: %v", len(report.Tests), err)
 			}
@@ -96,9 +121,6 @@ func TestGeneratedCode(t *testing.T) {
 				if !test.OK {
 					t.Errorf("%s: %+v", test.Name, test.Error)
 				}
-			}
-			if t.Failed() {
-				t.Log(r.Files[integrationFile])
 			}
 		})
 	}

@@ -7,7 +7,9 @@ import (
 
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/engine/quickjs/syntax"
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 // The header of a group is what later parts read outside $rows. The node rejects a group whose members disagree in it.
@@ -49,42 +51,36 @@ func (g *generator) noteHeaderOfExpression(s scope, at, code string) {
 	}
 }
 
-// headerFields returns the SDK's HeaderField for each path of the header that is not part of the key. It requires the
-// code of all later parts.
-func (g *generator) headerFields(group model.Group) (fields []string) {
+// headerFields returns the paths of the header that are not part of the key. It requires all later parts.
+func (g *generator) headerFields(group model.Group) (fields []pipeline.HeaderField) {
 	by := mapped(group.By, func(text string) string { return g.quietPath(text).String() })
 	for _, p := range g.demand.header {
 		if slices.Contains(by, p.String()) {
 			continue
 		}
-		var o object
-		o.set("name", quote(strings.Join(namesOf(p), ".")))
+		f := pipeline.HeaderField{Name: strings.Join(namesOf(p), ".")}
 		if parts := hl7FieldName.FindStringSubmatch(p[0].Name); g.m.Source.Format == "hl7" && parts != nil {
-			o.set("segment", quote(strings.TrimSuffix(parts[1]+"."+parts[2], ".")))
+			f.Segment = strings.TrimSuffix(parts[1]+"."+parts[2], ".")
 		} else {
-			o.set("path", literal(p))
-			o = append(o, g.headerType(p)...)
+			f.Path = namesOf(p)
+			f.Type, f.Converter = g.headerType(p)
 		}
-		fields = append(fields, o.String())
+		fields = append(fields, f)
 	}
 	return fields
 }
 
 // headerType returns the settings with which two notations of one value agree.
-func (g *generator) headerType(p model.Path) (o object) {
+func (g *generator) headerType(p model.Path) (typ string, converter *value.Object) {
 	field, isKnown := g.known[p.String()]
 	if !isKnown && !strings.HasPrefix(p[0].Name, "$") {
 		field.notation = fromSource
 	}
-	typ := widened(g.usedType(field.operand, p))
-	if typ == "" {
-		return nil
+	if typ = widened(g.usedType(field.operand, p)); typ == "" {
+		return "", nil
 	}
 	f := model.Field{Type: typ, Value: &model.Value{Read: field.read}}
-	conversion := columns.Convert(f, columns.Context{Source: g.m.Source, Plain: field.notation&fromSource == 0})
-	o.set("type", quote(typ))
-	o.set("converter", converterSpec(conversion))
-	return o
+	return typ, converterSpec(columns.Convert(f, columns.Context{Source: g.m.Source, Plain: field.notation&fromSource == 0}))
 }
 
 // usedType returns the parsed type of an operand, or else that of a target's field which copies p, or else "".

@@ -93,18 +93,17 @@ func TestLinearGrowth(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			testkit.Sequential(t)
 			var r Result
-			var lastAllocated, lastSize uint64
+			var lastAllocated uint64
 			for _, n := range []int{6, 12, 24, 48} {
 				m := mustParse(t, modelOf(n))
 				allocated := allocatedBy(func() { r = Generate(m); Stages(m) })
-				size := uint64(len(r.Files[IntegrationFile]))
 				if !Valid(r.Problems) {
 					t.Fatal(r.Problems)
 				}
-				if allocated > maxAllocated || lastSize > 0 && (allocated > maxGrowth*lastAllocated || size > maxGrowth*lastSize) {
-					t.Fatalf("%d steps need %d bytes of memory and %d of code; half as many need %d and %d", n, allocated, size, lastAllocated, lastSize)
+				if allocated > maxAllocated || lastAllocated > 0 && allocated > maxGrowth*lastAllocated {
+					t.Fatalf("%d steps need %d bytes of memory; half as many need %d", n, allocated, lastAllocated)
 				}
-				lastAllocated, lastSize = allocated, size
+				lastAllocated = allocated
 			}
 			runPreview(t, e, r)
 		})
@@ -122,11 +121,7 @@ func allocatedBy(f func()) uint64 {
 func runPreview(t *testing.T, e *quickjs.Engine, r Result) {
 	t.Helper()
 	r.Files[testFile] += previewTest
-	source := engine.Source{Name: "a", Files: map[string][]byte{}}
-	for path, text := range r.Files {
-		source.Files[path] = []byte(text)
-	}
-	report, err := e.Test(t.Context(), source, engine.TestOptions{Timeout: 20 * time.Second})
+	report, err := e.Test(t.Context(), sourceOf("a", r), engine.TestOptions{Timeout: 20 * time.Second})
 	if err != nil || len(report.Tests) == 0 {
 		t.Errorf("ran %d tests: %v", len(report.Tests), err)
 	}

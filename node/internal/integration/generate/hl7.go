@@ -4,7 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
 )
 
 // segmentList returns the name of the repeated HL7 segment that a path passes through, or "".
@@ -33,14 +35,14 @@ func (g *generator) segmentField(at, text string) model.Path {
 }
 
 // locate is [scope.locate], except that other HL7 segments are found from the current one instead of its message.
-func (g *generator) locate(s scope, p model.Path) (string, model.Path) {
+func (g *generator) locate(s scope, p model.Path) (expr.Expr, model.Path) {
 	from, rest := s.locate(p)
 	if len(rest) == 0 || strings.HasPrefix(rest[0].Name, "$") {
 		return from, rest
 	}
 	for _, v := range slices.Backward(s.variables) {
 		if g.segmentList(v.path) != "" && !isRepetition(v.path) && slices.Equal(v.path[:len(v.path)-2], p[:len(p)-len(rest)]) {
-			return v.name, rest
+			return v.code, rest
 		}
 	}
 	return from, rest
@@ -52,8 +54,8 @@ func (g *generator) withParentSegment(s scope, text string) scope {
 		return s
 	}
 	list, current := deepestList([]string{text}), s.variables[len(s.variables)-1]
-	if from, rest := g.locate(s, list); from == current.name && model.HL7Parent(rest.HL7List(), g.segmentList(current.path)) {
-		s.variables = append(slices.Clip(s.variables), variable{list, g.call("hl7Segment", from, quote(rest[0].Name))})
+	if from, rest := g.locate(s, list); from.Is(current.code) && model.HL7Parent(rest.HL7List(), g.segmentList(current.path)) {
+		s.variables = append(slices.Clip(s.variables), variable{list, hl7Segment(from, rest[0].Name)})
 	}
 	return s
 }
@@ -69,10 +71,10 @@ func (g *generator) drivingList(paths []string) model.Path {
 	return list
 }
 
-// stepList returns the list of a step as the SDK's addField expects it.
-func (g *generator) stepList(each model.Path) model.Path {
+// stepList returns the list in whose elements a step or a response adds its field.
+func (g *generator) stepList(each model.Path) pipeline.Path {
 	if name := g.segmentList(each); name != "" && len(g.withinRow(each)) == 2 {
-		return child(child(each[:len(each)-2], "$hl7"), name)
+		return pathOf(child(child(each[:len(each)-2], "$hl7"), name))
 	}
-	return each
+	return pathOf(each)
 }

@@ -6,22 +6,21 @@ import (
 	"unicode"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline/target/output"
 )
 
 // hl7NumberedSegments are the segments of HL7 2.5 whose first field is a set ID.
 var hl7NumberedSegments = strings.Fields(`AFF AIG AIL AIP AIS AL1 BPO BPX BTX CER CM0 CM1 CM2 DB1 DG1 DSP EDU FT1 GT1 IAM IN1 IN3
 	LAN NK1 NTE OBR OBX ORG PID PR1 PV1 RGS SPM TQ1 TQ2 TXA UB1 UB2`)
 
-// hl7Completion returns the SDK's Hl7Completion: what the standard requires of a message, unless the user sets it.
-func (g *generator) hl7Completion(p *hl7Patch) (o object) {
-	var numbered []string
+// hl7Completion returns what the standard requires of a message, unless the user sets it.
+func (g *generator) hl7Completion(p *hl7Patch) (o output.HL7Completion) {
 	for _, name := range hl7NumberedSegments {
 		if p.example != nil && g.exampleList(p, name) != nil && !p.sets(name, "1") {
-			numbered = append(numbered, name)
+			o.SetIDs = append(o.SetIDs, name)
 		}
 	}
-	o.option("setIDs", numbered)
-	o.option("declareCharset", !p.sets("MSH", "18") && (p.example != nil || slices.ContainsFunc(p.changes, hl7Change.addsText)))
+	o.DeclareCharset = !p.sets("MSH", "18") && (p.example != nil || slices.ContainsFunc(p.changes, hl7Change.addsText))
 	return o
 }
 

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
 )
 
@@ -46,11 +47,11 @@ func (g *generator) repetitionField(at, text string) model.Path {
 	return child(list, component)
 }
 
-// repetitionPath returns the path of a repetition, or of its component. item is an element of the SDK's hl7Repetitions.
-func repetitionPath(item string, component model.Path) string {
-	path := item + ".$repetition"
+// repetitionPath returns the path of a repetition, or of its component. item is an element of [hl7Repetitions].
+func repetitionPath(item expr.Expr, component model.Path) expr.Expr {
+	path := item.Member("$repetition")
 	if len(component) > 0 {
-		path += " + " + quote("."+component[0].Name)
+		return expr.Concat(path, expr.Constant("."+component[0].Name))
 	}
 	return path
 }

@@ -6,8 +6,12 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/columns"
+	hl7target "signalbox.internal/node/internal/runtime/pipeline/target/hl7"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/library/hl7"
 )
 
@@ -41,12 +45,12 @@ func relaysHL7(m model.Model) bool {
 	return m.Source.Format == "hl7" && slices.ContainsFunc(m.Targets, func(t model.Target) bool { return t.WritesHL7() && strings.TrimSpace(t.Example) == "" })
 }
 
-func (g *generator) hl7Writer(t *target, o object) string {
+func (g *generator) hl7Writer(t *target) deferred[pipeline.Writer] {
 	g.parseHL7(t, t.at+".hl7", t.HL7.Drop)
-	o.option("onNoAck", g.choice(t.at+".hl7.on_no_ack", t.HL7.OnNoAck, "retry, wait"))
-	o = append(o, g.hl7Completion(t.patch)...)
-	g.dependOn("ctx.conn.tcp", t.Connection)
-	return g.call("toHl7", o.String())
+	o := hl7target.Options{Connection: t.Connection, OnNoAck: g.choice(t.at+".hl7.on_no_ack", t.HL7.OnNoAck, "retry, wait")}
+	o.HL7Completion = g.hl7Completion(t.patch)
+	g.dependOn("tcp", t.Connection)
+	return func() pipeline.Writer { return hl7target.New(o) }
 }
 
 // parseHL7 is [generator.parseFields] for a target whose results are HL7 messages. It sets t.patch.
@@ -116,46 +120,41 @@ func (g *generator) hl7Change(p *hl7Patch, f field) (c hl7Change, ok bool) {
 }
 
 // hl7Content returns the message of a record.
-func (g *generator) hl7Content(s scope, t *target) string {
+func (g *generator) hl7Content(s scope, t *target) expr.Expr {
 	p := t.patch
 	if p.example == nil && g.m.Source.Format != "hl7" {
-		return "{ segments: [{ MSH: {} }] }"
+		return expr.Constant(value.Of("segments", []any{value.Of("MSH", value.Of())}))
 	}
 	t.reads, s.paths, s.opaque = s.paths, nil, false
-	var options, values object
+	var values expr.Fields
 	var cleared, repeated []string
 	for _, c := range p.changes {
 		switch {
 		case c.Clear:
 			cleared = append(cleared, c.place)
 		case !c.each:
-			values.set(c.place, g.hl7Value(s, t, c.field))
+			values.Set(c.place, g.hl7Value(s, t, c.field))
 		case !slices.Contains(repeated, c.segment):
 			repeated = append(repeated, c.segment)
-			values.set(c.segment, g.hl7Occurrences(s, t, c.segment))
+			values.Set(c.segment, g.hl7Occurrences(s, t, c.segment))
 		}
 	}
 	if p.example != nil {
-		text, _ := p.example.MarshalJSON() // every parsed message has a JSON form
-		options.set("example", string(text))
 		t.values = *s.usage
 	}
-	options.option("drop", p.drop)
-	options.option("clear", cleared)
-	s.meta = true
-	return g.hoist("patch", t.Name, g.call("hl7Patch", options.String())) + "(record, " + values.String() + ", meta)"
+	return patchHL7(p, cleared, values.Object())
 }
 
 // hl7Occurrences returns the values for each occurrence of a segment. That of an example is repeated for each element
 // of the list that its values use.
-func (g *generator) hl7Occurrences(s scope, t *target, segment string) string {
+func (g *generator) hl7Occurrences(s scope, t *target, segment string) expr.Expr {
 	changes := slices.DeleteFunc(slices.Clone(t.patch.changes), func(c hl7Change) bool { return !c.each || c.Clear || c.segment != segment })
-	row := func(s scope) string {
-		var o object
+	row := func(s scope) expr.Expr {
+		var o expr.Fields
 		for _, c := range changes {
-			o.set(c.place, g.hl7Value(s, t, c.field))
+			o.Set(c.place, g.hl7Value(s, t, c.field))
 		}
-		return o.String()
+		return o.Object()
 	}
 	list := model.Path{{Name: segment}, {List: true}}
 	if t.patch.example != nil {
@@ -167,17 +166,16 @@ func (g *generator) hl7Occurrences(s scope, t *target, segment string) string {
 	return g.repeat(s, loop{list: list}, row)
 }
 
-// hl7Value returns the new value of a field: "" empties it, and undefined leaves it unchanged.
-func (g *generator) hl7Value(s scope, t *target, f field) string {
+// hl7Value returns the new value of a field: "" empties it, and an absent one leaves it unchanged.
+func (g *generator) hl7Value(s scope, t *target, f field) expr.Expr {
 	if f.Value.Constant == string(hl7.Null) || f.Value.Null {
-		return hl7Null
+		return expr.Constant(hl7Null)
 	}
-	return g.orElse(s, "undefined", func() string {
-		before, readsFields := g.errors, g.imports["hl7Field"]
+	return g.orElse(s, expr.Absent, func() expr.Expr {
+		before := g.errors
 		s.tolerant = f.Retain
 		o := g.withoutDefault(s, f.at+".value", *f.Value, cmp.Or(f.Type, "text"))
-		arguments, isCopy := strings.CutPrefix(o.code, "hl7Field(")
-		isCopy = isCopy && f.Value.From != "" && cmp.Or(f.Type, "text") == "text" && f.MaxLength == 0
+		isCopy := o.hl7Copy != nil && f.Value.From != "" && cmp.Or(f.Type, "text") == "text" && f.MaxLength == 0
 		needsNotation := f.Value.From != "" && !isCopy && isParsed(o.typ) && o.typ != "integer"
 		if f.Type == "" && needsNotation {
 			f.Type = o.typ
@@ -185,24 +183,21 @@ func (g *generator) hl7Value(s scope, t *target, f field) string {
 		f.Quoted, f.Write = true, cmp.Or(f.Write, hl7Notations[f.Type])
 		g.checkField(t, f)
 		if g.errors > before {
-			return ""
+			return expr.Absent
 		}
 		o.label = f.path[0].Name
-		convert := func(code string) string { return g.converter(f.at+".value", o, f.Field, t.context) + "(" + code + ")" }
-		var code string
+		convert := func(code expr.Expr) expr.Expr { return g.converter(f.at+".value", o, f.Field, t.context).of(code) }
+		var code expr.Expr
 		switch {
 		case isCopy:
-			if !readsFields {
-				delete(g.imports, "hl7Field")
-			}
-			code = g.call("hl7Copy", strings.TrimSuffix(arguments, ")"))
+			code = *o.hl7Copy
 			if f.Required || f.Value.Default != "" {
-				code += " ?? " + convert("undefined")
+				code = code.Or(convert(expr.Absent))
 			}
 		case f.Type == "time":
-			code = convert(o.code) + `?.replaceAll(":", "")`
+			code = expr.Transform("hl7Time", hl7Time, convert(o.code))
 		case f.Type == "boolean":
-			code = `({ true: "Y", false: "N" } as Record<string, string>)[` + convert(o.code) + "]"
+			code = expr.Transform("hl7Boolean", hl7Boolean, convert(o.code))
 		default:
 			code = convert(o.code)
 		}
@@ -210,8 +205,25 @@ func (g *generator) hl7Value(s scope, t *target, f field) string {
 		if f.Retain {
 			return code
 		}
-		return code + ` ?? ""`
+		return code.Or(emptyText)
 	})
+}
+
+func hl7Time(v any) any {
+	if text, ok := v.(string); ok {
+		return strings.ReplaceAll(text, ":", "")
+	}
+	return nil
+}
+
+func hl7Boolean(v any) any {
+	switch value.String(v) {
+	case "true":
+		return "Y"
+	case "false":
+		return "N"
+	}
+	return nil
 }
 
 // hl7Notations has the default of [model.Field.Write] by type.

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/target/output"
 )
 
 // mapsInParts reports whether a target writes one file or mail per group, in which each row depends on one member.
@@ -42,18 +44,18 @@ func conditionNeedsAllRows(c model.Condition) bool {
 }
 
 // inParts returns the mapping of a target, which accepts a large group if it can, and notes if it cannot.
-func (g *generator) inParts(t *target, function string) string {
+func (g *generator) inParts(t *target, function pipeline.Func[[]any]) pipeline.Func[[]any] {
 	switch {
 	case !g.mapsInParts(t):
 		g.demand.allRows = g.demand.allRows || t.Unchanged || mentionsRows(t.Target)
 		return function
 	case t.checksValues():
-		return g.call("inParts", function, "requireValues")
+		return output.InParts(function, g.anyValue.require)
 	}
-	return g.call("inParts", function)
+	return output.InParts(function, nil)
 }
 
-// streamsRows reports whether nothing needs all members of a group at once. It requires the code of all targets.
+// streamsRows reports whether nothing needs all members of a group at once. It requires all targets.
 func (g *generator) streamsRows() bool {
 	group := slices.IndexFunc(g.m.Steps, func(s model.Step) bool { return s.Group != nil })
 	mayNeedRows := func(s model.Step) bool {

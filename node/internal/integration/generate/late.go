@@ -1,11 +1,12 @@
 package generate
 
 import (
-	"maps"
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
 )
 
 // A target that uses a response is mapped late. A second, early function maps everything else of it, so that an invalid
@@ -18,7 +19,7 @@ type lateness struct {
 
 	// unguarded counts the uses for which no placeholder can stand, because they decide which results there are.
 	unguarded int
-	// early is the target whose early function is being generated.
+	// early is the target whose early function is being compiled.
 	early *target
 }
 
@@ -82,7 +83,7 @@ func (g *generator) noteExpression(code string) {
 }
 
 // requireResponseValue rejects a record whose response lacks the value, unless that is optional.
-func (g *generator) requireResponseValue(s scope, p model.Path, code string) string {
+func (g *generator) requireResponseValue(s scope, p model.Path, code expr.Expr) expr.Expr {
 	r := g.responseAt(p)
 	if r == nil || s.tolerant {
 		return code
@@ -91,70 +92,62 @@ func (g *generator) requireResponseValue(s scope, p model.Path, code string) str
 	if slices.ContainsFunc(r.fields, func(f model.SourceField) bool { return f.Optional && f.Path == inside }) {
 		return code
 	}
-	return g.call("fromResponse", code, quote(r.field()), quote(inside))
+	return fromResponse(code, r.field(), inside)
 }
 
-// withoutResponses returns the code of a record that is sent unchanged.
-func (g *generator) withoutResponses(code string) string {
+// withoutResponses returns a record that is sent unchanged.
+func (g *generator) withoutResponses(code expr.Expr) expr.Expr {
 	if len(g.responses) == 0 {
 		return code
 	}
-	return g.call("withoutResponses", code, literal(mapped(g.responses, response.field)))
+	return withoutFields(code, mapped(g.responses, response.field))
 }
 
 // guard notes that a placeholder can stand for a part that has used a response since the count was before. In the early
-// function, it returns that placeholder. fallback is the part's code if it is invalid.
-func (g *generator) guard(before int, fallback string) (placeholder string, ok bool) {
-	if g.late.unguarded == before || fallback == "true" {
-		return "", false
+// function, it returns that placeholder. fallback replaces the part if it is invalid.
+func (g *generator) guard(before int, fallback expr.Expr) (placeholder expr.Expr, ok bool) {
+	if g.late.unguarded == before || fallback.Is(expr.True) {
+		return placeholder, false
 	}
 	g.late.unguarded = before
-	t := g.late.early
-	switch {
+	switch t := g.late.early; {
 	case t == nil:
-		return "", false
-	case fallback == "undefined", fallback == "null" && (t.File != nil || t.Mail != nil): // their cells have types
+		return placeholder, false
+	case fallback.Is(expr.Absent), fallback.Is(expr.Null) && (t.File != nil || t.Mail != nil): // their cells have types
 		return fallback, true
+	case t.Mail != nil:
+		return expr.Constant(pipeline.PendingValue + "@example.invalid"), true
 	}
-	g.imports["pendingValue"] = true
-	if t.Mail != nil {
-		return `pendingValue + "@example.invalid"`, true
-	}
-	return "pendingValue", true
+	return expr.Constant(pipeline.PendingValue), true
 }
 
-// finishTarget adds the properties that concern responses to the code of a target. It requires its function.
-func (g *generator) finishTarget(i int, t *target, o *object) {
+// finishTarget adds the parts that concern responses to a target. It requires its function.
+func (g *generator) finishTarget(i int, t *target, o *pipeline.Target) {
 	if t.Otherwise && g.lateRoute != nil {
 		g.late.waitFor(g.lateRoute)
 	}
 	if g.late.after != nil {
-		o.set("late", g.lateCode(t))
+		o.Late = g.lateTarget(t)
 	}
 	if t.When != nil && g.late.unguarded > 0 && (g.lateRoute == nil || g.late.after.target > g.lateRoute.target) {
 		g.lateRoute = g.late.after
 	}
 	if r, ok := g.declareResponse(i, t); ok {
-		o.set("response", g.responseCode(t, r))
+		o.Response = g.targetResponse(t, r)
 	}
 	g.late = lateness{}
 }
 
-// lateCode returns the SDK's LateTarget.
-func (g *generator) lateCode(t *target) string {
-	var o, reads object
-	o.set("after", quote(g.m.Targets[g.late.after.target].Name))
-	for _, field := range slices.Sorted(maps.Keys(g.late.reads)) {
-		reads.set(field, array(mapped(g.late.reads[field], func(p model.Path) string { return literal(namesOf(p)) })))
-	}
-	if len(reads) > 0 {
-		o.set("reads", reads.String())
+func (g *generator) lateTarget(t *target) *pipeline.Late {
+	late := &pipeline.Late{After: g.m.Targets[g.late.after.target].Name, Reads: map[string][][]string{}}
+	for field, paths := range g.late.reads {
+		late.Reads[field] = mapped(paths, namesOf)
 	}
 	if g.late.unguarded == 0 {
 		early := *t
-		early.Name, early.required = t.Name+" early", !t.checksValues()
+		early.required = !t.checksValues()
 		g.late.early = &early
-		o.set("early", g.inParts(&early, g.mapFunction(&early)))
+		late.Early = g.inParts(&early, g.mapFunction(&early))
 	}
-	return o.String()
+	return late
 }

@@ -2,10 +2,11 @@ package generate
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/library/sqleffect"
 )
 
@@ -33,31 +34,28 @@ func (g *generator) checkMirror(t *target) {
 	}
 }
 
-// mirrorOptions returns the code with which a mirror finds the keys of records that are not mapped.
-func (g *generator) mirrorOptions(t *target, key []field) string {
+// mirrorOptions returns the functions with which a mirror finds the keys of records that are not mapped.
+func (g *generator) mirrorOptions(t *target, key []field) *pipeline.MirrorOptions {
 	g.checkMirror(t)
-	var o object
+	o := &pipeline.MirrorOptions{}
 	if limit := t.SQL.MaxRemoved; limit != nil {
-		o.set("maxRemoved", strconv.Itoa(g.upTo(t.at+".sql.max_removed", *limit, 100)))
+		o.MaxRemoved = new(g.upTo(t.at+".sql.max_removed", *limit, 100))
 	}
-	all, steps := g.keysFunction(t, key, nil)
-	o.set("keys", all)
-	o.option("steps", steps)
+	o.Keys, o.Steps = g.keysFunction(t, key, nil)
+	steps := o.Steps
 	if t.When != nil {
-		var selected string
-		selected, steps = g.keysFunction(t, key, t.When)
-		o.set("selectedKeys", selected)
+		o.SelectedKeys, steps = g.keysFunction(t, key, t.When)
 	}
 	changed := g.changedIndex()
 	if changed < 0 {
-		return o.String()
+		return o
 	}
 	isGrouped := slices.ContainsFunc(g.m.Steps[changed:], func(s model.Step) bool { return s.Group != nil })
 	if steps > changed || isGrouped {
 		g.fail(t.at+".sql.key", "mirror_changed")
 	}
 	g.checkExclusions(changed)
-	return o.String()
+	return o
 }
 
 // changedIndex returns the index of the step changed, or -1.
@@ -67,7 +65,7 @@ func (g *generator) changedIndex() int {
 
 // finishMirror states whether a mirror can map unchanged records, to compare what they write to a shared row.
 // It requires the target's function.
-func (g *generator) finishMirror(t *target, o *object) {
+func (g *generator) finishMirror(t *target, o *pipeline.Target) {
 	changed := g.changedIndex()
 	if t.SQL == nil || t.SQL.Mode != "mirror" || changed < 0 {
 		return
@@ -81,7 +79,7 @@ func (g *generator) finishMirror(t *target, o *object) {
 	// An expression can read the field of any step.
 	isOpaque := slices.ContainsFunc(t.fields, func(f field) bool { return f.isMapped() && hasExpression(*f.Value) })
 	steps := g.stepsFor(func(name string) bool { return readsStep(t.reads, name) })
-	o.option("mapsUnchanged", !isOpaque && steps <= changed && !g.mapsInParts(t))
+	o.MapsUnchanged = !isOpaque && steps <= changed && !g.mapsInParts(t)
 }
 
 // firstUnreplayed returns the index of the first step after the step changed that unchanged records do not pass, or -1.
@@ -147,23 +145,26 @@ func sharesRows(t *target, step *model.Changed) bool {
 }
 
 // keysFunction returns a function from a record to its keys, and how many steps the record must have passed.
-func (g *generator) keysFunction(t *target, key []field, when *model.Condition) (code string, steps int) {
+func (g *generator) keysFunction(t *target, key []field, when *model.Condition) (keys pipeline.Func[[]any], steps int) {
 	s, each := recordScope(), loop{list: t.each.list, required: t.each.required}
 	late := g.late
 	g.late = lateness{}
-	var statements []string
-	test := func(s scope) string {
-		return g.orElse(s, "true", func() string { return g.condition(s, t.at+".when", *when) })
+	var selects *expr.Expr
+	test := func(s scope) expr.Expr {
+		return g.orElse(s, expr.True, func() expr.Expr { return g.condition(s, t.at+".when", *when) })
 	}
 	switch {
 	case when == nil:
 	case each.list != nil && usesItem(*when):
 		each.filter = test
 	default:
-		statements = []string{"if (!" + test(s) + ") return [];"}
+		selects = new(test(s))
 	}
 	own := *t // the mapping notes what it checks in its target
-	keys := g.repeat(s, each, func(s scope) string { return g.structure(s, &own, key, 0) })
+	code := g.repeat(s, each, func(s scope) expr.Expr { return g.structure(s, &own, key, 0) })
+	if selects != nil {
+		code = expr.If(*selects, code, expr.None)
+	}
 	isOpaque := slices.ContainsFunc(key, func(f field) bool { return hasExpression(*f.Value) }) || when != nil && testsExpression(*when)
 	paths := append(slices.Clone(s.paths), each.list)
 	steps = g.stepsFor(func(name string) bool { return isOpaque || readsStep(paths, name) })
@@ -172,7 +173,7 @@ func (g *generator) keysFunction(t *target, key []field, when *model.Condition) 
 	}
 	g.late = late
 	// A key with a default would hide that its field is missing.
-	return s.arrow(slices.Concat(g.elementCheck(s, t), g.shapeCheck(s, t.Name+" key"), statements), keys), steps
+	return expr.Func[[]any](code.After(slices.Concat(g.elementCheck(s, t), g.shapeCheck(s))...)), steps
 }
 
 // stepsFor returns the number of steps up to the last one that adds a field that is read.

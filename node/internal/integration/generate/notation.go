@@ -11,6 +11,7 @@ import (
 	filenotation "signalbox.internal/node/internal/payload/notation"
 	"signalbox.internal/node/internal/runtime/pipeline/columns"
 	"signalbox.internal/node/internal/runtime/pipeline/convert"
+	"signalbox.internal/node/internal/runtime/pipeline/target/table"
 )
 
 // fieldNotation returns the decimal mark or date pattern of a declared field, or "" if it is invalid. A field of
@@ -187,12 +188,13 @@ func (g *generator) noteUntyped(t *target, f field, o operand) (n convert.Notati
 		mark, pattern = g.m.Source.Decimal, g.m.Source.DateFormat
 	}
 	n = convert.Notation{Comma: mark == "comma" && !o.computed, DayFirst: dayAfterYear.MatchString(pattern)}
-	var code object
-	code.option("comma", n.Comma)
-	code.option("dayFirst", n.DayFirst)
-	if code != nil {
-		t.notations.set(f.path[0].Name, code.String())
+	if n == (convert.Notation{}) {
+		return n
 	}
+	if t.table.Notations == nil {
+		t.table.Notations = map[string]table.Notation{}
+	}
+	t.table.Notations[f.path[0].Name] = table.Notation{Comma: n.Comma, DayFirst: n.DayFirst}
 	return n
 }
 
@@ -205,17 +207,14 @@ func (g *generator) hasSourceText(o operand) bool {
 	return o.notation&fromSource != 0 && (!readsDatabase(g.m.Source) || slices.ContainsFunc(o.fields, isText))
 }
 
-// setNumbers lists the columns of a query that are read with a decimal comma, so that the numeric ones arrive as numbers.
-func (g *generator) setNumbers(o *object) {
-	var names []string
+// commaColumns lists the columns of a query that are read with a decimal comma, so that the numeric ones arrive as numbers.
+func (g *generator) commaColumns() (names []string) {
 	for _, use := range g.notations {
 		if use.Read == "comma" && use.row == nil && len(use.Path) == 1 && len(use.Edits) == 0 {
 			names = append(names, use.Path[0])
 		}
 	}
-	if g.m.Source.Query != nil && names != nil {
-		o.set("numbers", literal(names))
-	}
+	return names
 }
 
 // lookupOf returns the field of the lookup whose row has a path, or nil.
@@ -245,62 +244,16 @@ func (g *generator) checkedColumns(row model.Path) []filenotation.Column {
 	return checked
 }
 
-// setNotations lists the checked columns in the options of a query, of pages or of a lookup.
-func (g *generator) setNotations(o *object, row model.Path) {
-	if checked := g.checkedColumns(row); checked != nil {
-		o.set("notations", array(mapped(checked, columnCode)))
-	}
-}
-
-// notationsCode returns the arguments that list the checked columns, if there are any. Those with parts have an
-// argument of their own, which nodes of earlier releases ignore; they would reject such an edit.
-func (g *generator) notationsCode() []string {
-	var whole, parts []string
+// fileColumns returns the checked columns of the source: those that are read as a whole, and those with parts.
+func (g *generator) fileColumns() (whole, parts []filenotation.Column) {
 	for _, column := range g.checkedColumns(nil) {
 		if column.Parts() == nil {
-			whole = append(whole, columnCode(column))
+			whole = append(whole, column)
 		} else {
-			parts = append(parts, columnCode(column))
+			parts = append(parts, column)
 		}
 	}
-	switch {
-	case parts != nil:
-		return []string{array(whole), array(parts)}
-	case whole != nil:
-		return []string{array(whole)}
-	}
-	return nil
-}
-
-func columnCode(column filenotation.Column) string {
-	var o object
-	o.set("path", literal(column.Path))
-	o.set("read", quote(column.Read))
-	if len(column.Edits) > 0 {
-		o.set("edits", array(mapped(column.Edits, editCode)))
-	}
-	return o.String()
-}
-
-func editCode(edit filenotation.Edit) string {
-	var o object
-	if edit.Part != (filenotation.Part{}) {
-		o.set("part", partCode(edit.Part))
-	}
-	o.option("old", edit.Old)
-	o.option("new", edit.New)
-	o.option("before", edit.Before)
-	o.option("after", edit.After)
-	return o.String()
-}
-
-func partCode(part filenotation.Part) string {
-	var o object
-	o.option("position", part.Position)
-	o.option("split", part.Split)
-	o.option("separator", part.Separator)
-	o.option("length", part.Length)
-	return o.String()
+	return whole, parts
 }
 
 // notationOf describes how a source is read. A resend compares it with that of the rejected record.

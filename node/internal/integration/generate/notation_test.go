@@ -11,7 +11,7 @@ import (
 // Notations returns the columns that an integration checks in each file before it writes anything.
 func Notations(m model.Model) []filenotation.Column {
 	g := newGenerator(m)
-	g.integrationCode()
+	g.compile()
 	return g.checkedColumns(nil)
 }
 

@@ -7,25 +7,19 @@ import (
 	"strconv"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/pipeline/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/function"
 )
 
 const maxArguments = 100
 
 // Ops lists the functions of a [model.Value] by name.
 func Ops() []model.Op {
-	ops := []model.Op{{Name: "if", MinArgs: 1, MaxArgs: 2}}
-	for name, f := range columns.Functions {
-		op := model.Op{Name: name, MinArgs: f.Min, MaxArgs: len(f.Args), Type: f.Result}
-		if f.Variadic {
-			op.MaxArgs = 0
-		}
-		if selects(name) {
-			op.Type = ""
-		}
-		ops = append(ops, op)
-	}
+	ops := mapped(function.All(), func(f *function.Function) model.Op {
+		return model.Op{Name: f.Name, MinArgs: f.MinArgs(), MaxArgs: f.MaxArgs(), Type: f.Result}
+	})
 	slices.SortFunc(ops, func(a, b model.Op) int { return cmp.Compare(a.Name, b.Name) })
 	return ops
 }
@@ -34,19 +28,18 @@ func Ops() []model.Op {
 func selects(op string) bool { return op == "if" || op == "first" }
 
 func (g *generator) checkArity(at string, v model.Value) bool {
-	ops := Ops()
-	names := mapped(ops, func(op model.Op) string { return op.Name })
-	if g.choice(at+".op", v.Op, strings.Join(names, ", ")) == "" {
+	f := function.Find(v.Op)
+	if f == nil {
+		g.choice(at+".op", v.Op, strings.Join(mapped(Ops(), func(op model.Op) string { return op.Name }), ", "))
 		return false
 	}
-	op := ops[slices.Index(names, v.Op)]
-	most := cmp.Or(op.MaxArgs, maxArguments)
-	if len(v.Args) >= op.MinArgs && len(v.Args) <= most {
+	most := cmp.Or(f.MaxArgs(), maxArguments)
+	if len(v.Args) >= f.MinArgs() && len(v.Args) <= most {
 		return true
 	}
 	count := strconv.Itoa(most)
-	if op.MinArgs < most {
-		count = fmt.Sprintf("%d–%d", op.MinArgs, most)
+	if f.MinArgs() < most {
+		count = fmt.Sprintf("%d–%d", f.MinArgs(), most)
 	}
 	g.fail(at+".args", "arguments", "op", v.Op, "count", count)
 	return false
@@ -59,7 +52,7 @@ func (g *generator) operation(s scope, at string, v model.Value, want string) op
 	if selects(v.Op) {
 		return g.selection(s, at, v, want)
 	}
-	f := columns.Functions[v.Op]
+	f := function.Find(v.Op)
 	result := operand{typ: f.Result}
 	if f.Result != "text" {
 		s.mark = ""
@@ -69,7 +62,7 @@ func (g *generator) operation(s scope, at string, v model.Value, want string) op
 		args = append(args, operand{code: g.zone()})
 	}
 	for i, arg := range v.Args {
-		here, typ := index(at+".args", i), f.Args[min(i, len(f.Args)-1)]
+		here, typ := index(at+".args", i), f.Param(i).Type
 		if !isParsed(typ) {
 			typ = "text"
 		}
@@ -77,10 +70,10 @@ func (g *generator) operation(s scope, at string, v model.Value, want string) op
 		case f.List:
 			args = append(args, operand{code: g.listArgument(s, here, arg, typ)})
 		case isBlank(arg) && typ == "text":
-			args = append(args, operand{code: `""`})
+			args = append(args, operand{code: emptyText})
 		default:
 			inner := s
-			inner.positional = i == 0 && countsPositions(v.Op, s.positional)
+			inner.positional = i == 0 && countsPositions(f, s.positional)
 			o := g.value(inner, here, arg, typ)
 			if typ == "text" {
 				o = g.textPart(s, here, o)
@@ -103,18 +96,18 @@ func (g *generator) operation(s scope, at string, v model.Value, want string) op
 	} else if v.Op == "replace" && v.Args[1].Constant == "." {
 		result.computed = false
 	}
-	result.code, result.padded = g.functionCall(s, v, f.Name, args)
+	result.code, result.padded = functionCall(s, v, args)
 	return result
 }
 
-func (g *generator) zone() string { return quote(cmp.Or(g.m.Source.Zone, "UTC")) }
+func (g *generator) zone() expr.Expr { return expr.Constant(cmp.Or(g.m.Source.Zone, "UTC")) }
 
-func (g *generator) listArgument(s scope, at string, v model.Value, typ string) string {
+func (g *generator) listArgument(s scope, at string, v model.Value, typ string) expr.Expr {
 	// The total covers the whole innermost list, even while one of its elements is mapped.
 	innermost := deepestList([]string{v.From})
 	if innermost == nil || v.Dictionary != nil {
 		g.fail(at, "list_required")
-		return "[]"
+		return expr.None
 	}
 	s.variables = slices.DeleteFunc(slices.Clone(s.variables), func(v variable) bool { return hasPrefix(v.path, innermost) })
 	s.opaque, s.tolerant = true, s.tolerant || v.Default != ""
@@ -123,7 +116,7 @@ func (g *generator) listArgument(s scope, at string, v model.Value, typ string) 
 	if !isParsed(typ) {
 		return o.code
 	}
-	return o.code + ".map((value) => " + g.converter(at, o, model.Field{Type: typ, Value: &v}, columns.Context{}) + "(value))"
+	return g.converter(at, o, model.Field{Type: typ, Value: &v}, columns.Context{}).ofEach(o.code)
 }
 
 func (g *generator) selection(s scope, at string, v model.Value, want string) operand {
@@ -140,12 +133,12 @@ func (g *generator) selection(s scope, at string, v model.Value, want string) op
 	result, codes := g.alternatives(at, options, want)
 	switch {
 	case v.Op == "first":
-		result.code = g.call("fn.first", codes...)
+		result.code = callFunction("first", false, codes...)
 	case v.If == nil:
 		g.fail(at+".if", "required")
 		return empty
 	default:
-		result.code = "(" + g.condition(s, at+".if", *v.If) + " ? " + codes[0] + " : " + codes[1] + ")"
+		result.code = expr.If(g.condition(s, at+".if", *v.If), codes[0], codes[1])
 	}
 	return result
 }

@@ -8,7 +8,7 @@ import (
 	"signalbox.internal/node/library/sqleffect"
 )
 
-// The SDK decides in querycommit.ts what is committed after delivery. This file only warns of the locks that result.
+// A run decides what is committed after delivery. This file only warns of the locks that result.
 
 func (g *generator) warnOfHeldWrites() {
 	query, targets := g.m.Source.Query, g.m.Targets

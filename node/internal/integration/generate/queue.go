@@ -4,9 +4,12 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
+	"strconv"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	queues "signalbox.internal/node/internal/runtime/pipeline/target/queue"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
@@ -22,6 +25,8 @@ type queue struct {
 	target   model.Target
 	service  string
 	constant string // exported for the service
+	receiver *pipeline.Queue
+	uses     []service.Use
 }
 
 // queueKind returns the key of a target that can have a queue, or "".
@@ -38,29 +43,35 @@ func queueKind(t model.Target) string {
 }
 
 // queuedWriter is [generator.writer] for a target that may have a queue. The connection then belongs to the queue's
-// service alone, because a service waits for the rate limits of all connections that its code names.
-func (g *generator) queuedWriter(t *target) string {
+// service alone, because a service waits for the rate limits of all connections that it uses.
+func (g *generator) queuedWriter(t *target) deferred[pipeline.Writer] {
 	spec, earlier := t.Target, g.uses
 	if !g.checkQueue(t.at, spec) {
 		return g.writer(t)
 	}
 	g.uses = nil
-	writer := g.writer(t)
-	uses := g.uses
+	o := queues.Options{Name: model.QueueService(g.m.Name, spec), Kind: queueKind(spec), Writer: g.writer(t)()}
+	g.queues = append(g.queues, queue{
+		at: t.at, target: spec, service: o.Name, constant: g.queueConstant(spec), uses: g.uses,
+		receiver: &pipeline.Queue{Name: o.Name, Kind: o.Kind, Writer: o.Writer, Stops: spec.OnReject == model.OnRejectStop},
+	})
 	g.uses = earlier
+	g.dependOn(service.UseTopic, o.Name)
+	return func() pipeline.Writer { return queues.New(o) }
+}
 
-	q := queue{at: t.at, target: spec, service: model.QueueService(g.m.Name, spec), constant: g.newName("queue", spec.Name)}
-	var o object
-	o.set("name", quote(q.service))
-	o.set("kind", quote(queueKind(spec)))
-	o.set("writer", g.hoist("writer", spec.Name, writer))
-	publisher := g.call("toQueue", o.String())
-	o.option("onReject", spec.OnReject)
-	o.set("uses", arrow("ctx", array(uses)))
-	g.functions = append(g.functions, "export const "+q.constant+": "+g.importType("Queue")+" = "+o.String()+";")
-	g.queues = append(g.queues, q)
-	g.dependOn("ctx.publish", q.service, "null")
-	return publisher
+// queueConstant returns an unused identifier for the queue of a target.
+func (g *generator) queueConstant(t model.Target) string {
+	name, count := camelCase(t.Name), 1
+	for _, q := range g.queues {
+		if camelCase(q.target.Name) == name {
+			count++
+		}
+	}
+	if count > 1 {
+		name += "_" + strconv.Itoa(count)
+	}
+	return "queue" + name
 }
 
 // checkQueue reports whether a target has a valid queue.
@@ -104,32 +115,6 @@ func (g *generator) warnOfMissingQueue(at string, t model.Target) {
 	}
 }
 
-const queueTemplate = `
-export const %s = service({
-  name: %s,
-  doc: %s,
-  timeout: %s,
-  handle: (ctx, input) => deliverQueued(ctx, input, %s),
-});
-`
-
-// withQueueServices adds the services of the queues to the code of the main file.
-func (g *generator) withQueueServices(code string) string {
-	if len(g.queues) == 0 {
-		return code
-	}
-	var constants, services []string
-	for _, q := range g.queues {
-		name := "send" + strings.TrimPrefix(q.constant, "queue")
-		doc := "Delivers the queue of the target " + q.target.Name + " of the integration " + g.m.Name + "."
-		constants = append(constants, q.constant)
-		services = append(services, fmt.Sprintf(queueTemplate, name, quote(q.service), quote(doc), quote(serviceTimeout), q.constant))
-	}
-	code = strings.Replace(code, "import { run }", "import { deliverQueued, run }", 1)
-	code = strings.Replace(code, "import { integration }", "import { integration, "+strings.Join(constants, ", ")+" }", 1)
-	return code + strings.Join(services, "")
-}
-
 // queueSettings returns, by dotted name, the settings of a queue's channel that its order depends on, and those that a
 // model can override.
 func queueSettings(service string) (fixed, defaults map[string]any) {
@@ -146,7 +131,7 @@ func addQueueDefaults(defaults map[string]any, m model.Model) {
 	}
 }
 
-// queueDefinitions returns the channels of the queues. It requires the code of all targets.
+// queueDefinitions returns the channels of the queues. It requires all targets.
 func (g *generator) queueDefinitions() (channels []Definition) {
 	for _, q := range g.queues {
 		at, before := q.at+".queue_channel", g.errors

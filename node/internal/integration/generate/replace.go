@@ -3,34 +3,52 @@ package generate
 import (
 	"slices"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 // replaceByKey makes a table's results those of the mode replace: a key, and all its rows.
 func (g *generator) replaceByKey(t *target, key []field) {
 	t.combined = true
 	parent := g.parentOfKey(t, key)
+	keyOf := func(s scope) expr.Expr { return g.structure(s, t, key, 0) }
 	if parent == nil {
-		t.envelope = func(s scope, rows string) string {
-			return object{"key: " + g.structure(s, t, key, 0), rows}.String()
+		t.envelope = func(s scope, rows expr.Expr) expr.Expr {
+			var o expr.Fields
+			o.Set("key", keyOf(s))
+			o.Set("rows", rows)
+			return o.Object()
 		}
 		return
 	}
-	keyOf := func(s scope) string { return g.structure(s, t, key, 0) }
 	keys, mayLackRows := t.each, t.AllowEmpty || t.When != nil && usesItem(*t.When)
 	if mayLackRows { // a parent without rows deletes the stored ones
 		keys = loop{list: parent}
 	}
-	t.envelope = func(s scope, rows string) string {
+	t.envelope = func(s scope, rows expr.Expr) expr.Expr {
 		if mayLackRows {
-			return g.call("rowsByKey", rows, literal(t.SQL.Key), g.repeat(s, keys, keyOf))
+			return rowsByKey(rows, t.SQL.Key, g.repeat(s, keys, keyOf))
 		}
-		return g.call("rowsByKey", rows, literal(t.SQL.Key))
+		return rowsByKey(rows, t.SQL.Key, expr.None)
 	}
-	t.perResult = func(s scope, value func(scope) string) string {
-		values := g.repeat(s, keys, func(s scope) string { return object{"..." + keyOf(s), "$value: " + value(s)}.String() })
-		return g.call("rowsByKey", values, literal(t.SQL.Key)) + ".map(({ rows }) => rows[0]?.$value)"
+	t.perResult = func(s scope, valueOf func(scope) expr.Expr) expr.Expr {
+		values := g.repeat(s, keys, func(s scope) expr.Expr { return expr.Call("withValue", withValue, keyOf(s), valueOf(s)) })
+		return expr.Transform("firstValues", firstValues, rowsByKey(values, t.SQL.Key, expr.None))
 	}
+}
+
+// withValue adds the second argument to a key.
+func withValue(args []any) (any, error) { return value.AsObject(args[0]).With("$value", args[1]), nil }
+
+// firstValues returns for each result what [withValue] has added to its first row.
+func firstValues(results any) any {
+	return mapped(value.AsList(results), func(result any) any {
+		if rows := value.AsList(value.Get(result, "rows")); len(rows) > 0 {
+			return value.Get(rows[0], "$value")
+		}
+		return nil
+	})
 }
 
 // parentOfKey returns the innermost HL7 segment that the key reads, and to which the repeated segment belongs, such as

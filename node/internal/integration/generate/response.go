@@ -1,16 +1,21 @@
 package generate
 
 import (
+	"encoding/json"
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	responses "signalbox.internal/node/internal/runtime/pipeline/response"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 const maxResponseExample = 256 << 10
 
-// transportFields are the fields that every response has in addition to its body; see the SDK's responsefields.ts.
+// transportFields are the fields that every response has in addition to its body.
 var transportFields = []model.SourceField{
 	{Path: "$status", Type: "integer"}, {Path: "$location", Type: "text"}, {Path: "$location_id", Type: "text"},
 }
@@ -40,37 +45,38 @@ func (g *generator) responseOf(at string, t model.Target) response {
 }
 
 // responseOptions returns the options with which a writer reads and checks a response.
-func (g *generator) responseOptions(t *target) (o object) {
+func (g *generator) responseOptions(t *target) responses.TargetOptions {
+	o := responses.TargetOptions{Connection: t.Connection, ReturnsResponse: t.Response != ""}
 	if t.HTTP != nil {
-		o.option("errorResponse", g.choice(t.at+".http.error_response", t.HTTP.ErrorResponse, "reject, accept"))
+		o.ErrorResponse = g.choice(t.at+".http.error_response", t.HTTP.ErrorResponse, "reject, accept")
 	}
 	if t.SOAP != nil {
-		o.option("errorResponse", g.choice(t.at+".soap.error_response", t.SOAP.ErrorResponse, "reject, accept"))
+		o.ErrorResponse = g.choice(t.at+".soap.error_response", t.SOAP.ErrorResponse, "reject, accept")
 	}
 	if t.SuccessWhen != nil {
-		o.set("successWhen", g.successCondition(t))
+		text, _ := json.Marshal(t.SuccessWhen) //nolint:errcheck // a condition always encodes
+		o.SuccessWhen, o.SuccessWhenText = g.successCondition(t), string(text)
 	}
-	o.option("returnsResponse", t.Response != "")
 	return o
 }
 
 // successCondition returns a function whose record is the response.
-func (g *generator) successCondition(t *target) string {
+func (g *generator) successCondition(t *target) pipeline.Func[bool] {
 	r := g.responseOf(t.at, t.Target)
-	inner := &generator{report: g.report, module: g.module, known: map[string]origin{}, sampled: r.example != ""}
+	inner := &generator{report: g.report, scripts: g.scripts, evaluate: g.evaluate, known: map[string]origin{}, sampled: r.example != ""}
 	inner.m.Source = model.Source{Format: "json", Zone: g.m.Source.Zone}
 	for _, f := range r.fields {
 		inner.declare(inner.path("", f.Path), responseOrigin(f))
 	}
 	s := recordScope()
 	code := inner.forEveryElement(s, t.at+".success_when", *t.SuccessWhen)
-	g.report, g.module = inner.report, inner.module
-	return s.arrow(nil, code)
+	g.report, g.scripts = inner.report, inner.scripts
+	return expr.Func[bool](code)
 }
 
 // forEveryElement returns a condition that must hold for each element of the lists that its paths pass through.
 // Parts that concern the same list are tested together, so that "any" can hold differently for each element.
-func (g *generator) forEveryElement(s scope, at string, c model.Condition) string {
+func (g *generator) forEveryElement(s scope, at string, c model.Condition) expr.Expr {
 	var lists, paths []model.Path
 	for _, text := range conditionPaths(c) {
 		p := new(report).path("", text)
@@ -80,26 +86,25 @@ func (g *generator) forEveryElement(s scope, at string, c model.Condition) strin
 		}
 	}
 	s.depth++
-	parts, name, operator := c.All, ".all", " && "
+	parts, name, combine := c.All, ".all", expr.All
 	if len(c.Any) > 0 {
-		parts, name, operator = c.Any, ".any", " || "
+		parts, name, combine = c.Any, ".any", expr.Any
 	}
 	switch hasOnlyParts := c.Field == "" && c.Expression == "" && len(parts) == len(c.All)+len(c.Any); {
 	case s.depth > maxNesting || len(parts) > maxArguments: // condition reports it
 	case len(lists) == 1:
 		from, rest := g.locate(s, lists[0])
-		inner, blank := s.enter(lists[0]), "{}"
+		inner, blank := s.enter(lists[0]), any(value.Of())
 		if slices.ContainsFunc(paths, func(p model.Path) bool { return len(p) == len(lists[0]) }) {
-			blank = `""` // the elements are single values
+			blank = "" // the elements are single values
 		}
-		test := arrow(inner.item()+": "+g.importType("Data"), g.forEveryElement(inner, at, c))
-		return g.call("everyElement", g.access(from, rest[:len(rest)-1]), blank, test)
+		return elementsOr(access(from, rest[:len(rest)-1]), blank).Every(inner.itemDepth(), g.forEveryElement(inner, at, c))
 	case len(lists) > 1 && hasOnlyParts:
-		codes := make([]string, len(parts))
+		codes := make([]expr.Expr, len(parts))
 		for i, part := range parts {
 			codes[i] = g.forEveryElement(s, index(at+name, i), part)
 		}
-		return "(" + strings.Join(codes, operator) + ")"
+		return combine(codes...)
 	}
 	s.depth--
 	return g.condition(s, at, c)
@@ -140,18 +145,14 @@ func (g *generator) declareResponse(i int, t *target) (r response, ok bool) {
 	return r, true
 }
 
-// responseCode returns the SDK's TargetResponse.
-func (g *generator) responseCode(t *target, r response) string {
-	var o object
-	o.set("field", quote(r.field()))
+// targetResponse describes how later targets get the response.
+func (g *generator) targetResponse(t *target, r response) *pipeline.Response {
 	g.rejectRepetitions(t.at+".each", t.each.list)
-	o.option("each", g.stepList(t.each.list))
+	o := &pipeline.Response{Field: r.field(), Each: g.stepList(t.each.list), Example: r.example}
 	if filter := t.each.filter; filter != nil {
-		s := recordScope()
-		o.set("selected", s.arrow(nil, g.repeat(s, loop{list: t.each.list}, filter)))
+		o.Selected = expr.Func[[]any](g.repeat(recordScope(), loop{list: t.each.list}, filter))
 	}
-	o.option("example", r.example)
-	return o.String()
+	return o
 }
 
 // responseFields returns [model.Stage.Responses]. It requires the fields of all steps.

@@ -2,13 +2,13 @@ package generate
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
 )
 
-// scope is a position in a generated function.
+// scope is a position in a function.
 type scope struct {
 	*usage
 	variables []variable // outermost first; none in a function that runs once per run
@@ -22,61 +22,38 @@ type scope struct {
 // variable holds the record, or the current element of one of its lists.
 type variable struct {
 	path model.Path
-	name string
+	code expr.Expr
 }
 
-// usage is what a generated function reads.
+// usage is what a function reads.
 type usage struct {
-	paths     []model.Path
-	expected  []model.Path // those whose presence is yet to be checked
-	opaque    bool         // it has values that paths does not cover
-	meta, ctx bool
+	paths    []model.Path
+	expected []model.Path // those whose presence is yet to be checked
+	opaque   bool         // it has values that paths does not cover
+	meta     bool         // it reads a field of $meta
 }
 
 func runScope() scope { return scope{usage: &usage{}} }
 
-func recordScope() scope { return scope{usage: &usage{}, variables: []variable{{name: "record"}}} }
+func recordScope() scope { return scope{usage: &usage{}, variables: []variable{{code: expr.Record}}} }
 
 func (s scope) enter(list model.Path) scope {
-	name := "item"
-	if len(s.variables) > 1 {
-		name += strconv.Itoa(len(s.variables))
-	}
-	s.variables = append(slices.Clip(s.variables), variable{list, name})
+	s.variables = append(slices.Clip(s.variables), variable{list, expr.Variable(len(s.variables))})
 	return s
 }
 
-func (s scope) item() string { return s.variables[len(s.variables)-1].name }
+func (s scope) itemDepth() int { return len(s.variables) - 1 }
+
+func (s scope) item() expr.Expr { return s.variables[s.itemDepth()].code }
 
 // locate returns the innermost variable that contains a path, and the path within it.
-func (s scope) locate(p model.Path) (string, model.Path) {
+func (s scope) locate(p model.Path) (expr.Expr, model.Path) {
 	for _, v := range slices.Backward(s.variables) {
 		if hasPrefix(p, v.path) {
-			return v.name, p[len(v.path):]
+			return v.code, p[len(v.path):]
 		}
 	}
-	return "undefined", nil
-}
-
-// arrow returns the function, without the trailing parameters that it does not use.
-func (s scope) arrow(statements []string, result string) string {
-	names := []string{"record", "meta", "ctx", "item"}
-	switch {
-	case len(s.variables) > 1:
-	case s.ctx:
-		names = names[:3]
-	case s.meta:
-		names = names[:2]
-	default:
-		names = names[:1]
-	}
-	if len(s.variables) == 0 {
-		names = names[1:]
-	}
-	if len(statements) == 0 {
-		return arrow(strings.Join(names, ", "), result)
-	}
-	return "(" + strings.Join(names, ", ") + ") => " + block(append(statements, "return "+result+";")...)
+	return expr.Absent, nil
 }
 
 // read returns the single value at a path.
@@ -105,37 +82,33 @@ func (g *generator) readAll(s scope, at, text string) (value operand, list model
 	g.use(s, p, o)
 	g.demand.values = append(g.demand.values, g.withinRow(p))
 	defer func() {
-		g.demand.reads = append(g.demand.reads, fieldRead{path: p, inRow: g.withinRow(p), code: value.code, added: o.added, exact: s.positional})
+		g.demand.reads = append(g.demand.reads, fieldRead{path: p, inRow: g.withinRow(p), key: value.code.Key, added: o.added, exact: s.positional})
 	}()
 	value, isHL7 := o.operand, g.m.Source.Format == "hl7" && !o.added
-	value.label = strings.Join(namesOf(g.withinRow(p)), ".")
+	value.label, value.hl7Copy = strings.Join(namesOf(g.withinRow(p)), "."), nil
 	if !o.added || g.lookupOf(g.withinRow(p)) != nil {
 		value.fields = []fieldText{{path: g.withinRow(p)}}
 	}
 	from, rest := g.locate(s, p)
 	if lists := listsOf(rest); len(lists) > 0 {
-		function := "valuesAt"
-		if g.m.Source.Format == "hl7" {
-			function = "hl7Values"
-		}
-		value.code = g.call(function, from, g.hoistPath(rest))
+		value.code = g.allValues(from, rest)
 		if parent, ok := g.textElement(rest, o); ok {
-			value.code = g.call(function, from, g.hoistPath(parent)) + ".map((element) => " + g.call("xmlText", "element", quote(value.label)) + ")"
+			value.code = xmlTexts(g.allValues(from, parent), value.label)
 		}
 		return value, p[:len(p)-len(rest)+len(lists[0])]
 	}
 	switch parent, isText := g.textElement(rest, o); {
 	case isHL7 && isRepetition(p[:len(p)-len(rest)]):
-		value.code = g.hl7Field(s, from, repetitionPath(from, rest))
+		value = withHL7Field(s, value, from, repetitionPath(from, rest))
 	case isHL7 && len(rest) > 0:
 		value.label = rest[0].Name
-		value.code = g.hl7Field(s, from, quote(value.label))
+		value = withHL7Field(s, value, from, expr.Constant(value.label))
 	case isText:
-		value.code = g.call("xmlText", g.access(from, parent), quote(value.label))
+		value.code = xmlText(access(from, parent), value.label)
 	case len(rest) == 1 && (o.added || g.isTable() && !o.optional):
-		value.code = from + member(rest[0].Name)
+		value.code = from.Member(rest[0].Name)
 	default:
-		value.code = g.access(from, rest)
+		value.code = access(from, rest)
 	}
 	value.code = g.requireResponseValue(s, p, value.code)
 	return value, nil
@@ -149,15 +122,18 @@ func (g *generator) textElement(p model.Path, o origin) (element model.Path, ok 
 	return p[:len(p)-1], true
 }
 
-func (g *generator) hoistPath(p model.Path) string {
-	return g.hoist("path", p.String(), literal(p)+" as const")
+// allValues returns a value for each element of the lists in a path.
+func (g *generator) allValues(from expr.Expr, p model.Path) expr.Expr {
+	if g.m.Source.Format == "hl7" {
+		return hl7Values(from, p)
+	}
+	return valuesAt(from, p)
 }
 
-func (g *generator) access(from string, p model.Path) string {
-	if len(p) == 0 {
-		return from
-	}
-	return g.call("at", append([]string{from}, mapped(p, segmentLiteral)...)...)
+// withHL7Field returns an operand that reads a field of an HL7 message.
+func withHL7Field(s scope, o operand, from, path expr.Expr) operand {
+	o.code, o.hl7Copy = hl7Field(from, path, s.positional), new(hl7Copy(from, path))
+	return o
 }
 
 func (g *generator) readMeta(s scope, at string, p model.Path) operand {
@@ -169,11 +145,11 @@ func (g *generator) readMeta(s scope, at string, p model.Path) operand {
 	isParameter := len(p) == 3 && among(p[1].Name, "params, query") && transportOf(g.m.Source) == "http"
 	switch {
 	case i >= 0 && value.label == "$meta.date": // a sample, or a record that an earlier release has rejected, can lack it
-		value.code, value.typ = "(meta.date ?? meta.time)", fields[i].Type
+		value.code, value.typ = expr.Meta("date").Or(expr.Meta("time")), fields[i].Type
 	case i >= 0 && len(p) == 2:
-		value.code, value.typ = "meta"+member(p[1].Name), fields[i].Type
+		value.code, value.typ = expr.Meta(p[1].Name), fields[i].Type
 	case isParameter:
-		value.code = g.access("meta", p[1:])
+		value.code = access(expr.MetaFields, p[1:])
 	default:
 		g.fail(at, "field_unavailable", "path", value.label)
 	}
@@ -196,22 +172,22 @@ func (g *generator) use(s scope, p model.Path, o origin) {
 	}
 }
 
-// shapeCheck returns the statement, if any, that checks for the fields read since the last one.
-func (g *generator) shapeCheck(s scope, hint string) []string {
+// shapeCheck returns the check, if any, for the fields read since the last one.
+func (g *generator) shapeCheck(s scope) []expr.Expr {
 	paths := s.expected
 	s.expected = nil
 	if len(paths) == 0 {
 		return nil
 	}
-	return []string{g.fieldsCheck(hint+" fields", paths)}
+	return []expr.Expr{g.fieldsCheck(paths)}
 }
 
-func (g *generator) fieldsCheck(hint string, paths []model.Path) string {
-	check := g.newCheck("expectFields", paths)
+func (g *generator) fieldsCheck(paths []model.Path) expr.Expr {
+	var attributes []string
 	if g.m.Source.Format == "xml" && g.sampled {
-		check = g.call("expectFields", literal(paths), quote("xml"), literal(g.sampleAttributes()))
+		attributes = g.sampleAttributes()
 	}
-	return g.hoist("check", hint, check) + "(record);"
+	return expectFields(paths, g.m.Source.Format, attributes)
 }
 
 // sampleAttributes returns the names of the attributes among the source's fields.
@@ -226,51 +202,42 @@ func (g *generator) sampleAttributes() []string {
 	return slices.Compact(names)
 }
 
-func (g *generator) newCheck(factory string, paths []model.Path) string {
-	args := []string{literal(paths)}
-	if g.m.Source.Format == "hl7" {
-		args = append(args, quote("hl7"))
-	}
-	return g.call(factory, args...)
-}
-
 // loop describes an array with one element for each element of a list in the record.
 type loop struct {
 	list     model.Path
-	required bool               // the list must not be empty
-	filter   func(scope) string // optional
+	required bool                  // the list must not be empty
+	filter   func(scope) expr.Expr // optional
 }
 
 // repeat returns the array. It has a single element if the list is already in scope.
-func (g *generator) repeat(s scope, l loop, element func(scope) string) string {
+func (g *generator) repeat(s scope, l loop, element func(scope) expr.Expr) expr.Expr {
 	from, rest := g.locate(s, l.list)
 	lists := listsOf(rest)
 	if len(lists) == 0 {
-		return "[" + element(s) + "]"
+		return expr.List(element(s))
 	}
 	list := l.list[:len(l.list)-len(rest)+len(lists[0])]
 	inner := s.enter(list)
-	var code string
+	var code expr.Expr
 	if name := rest.HL7List(); name != "" && g.m.Source.Format == "hl7" {
-		code = g.call("hl7Segments", from, quote(name))
+		code = hl7Segments(from, name)
 	} else if g.m.Source.Format == "hl7" && isRepetition(lists[0]) {
-		code = g.call("hl7Repetitions", from, quote(rest[0].Name))
+		code = hl7Repetitions(from, rest[0].Name)
 	} else {
-		code = g.access(from, rest[:len(lists[0])-1])
+		code = access(from, rest[:len(lists[0])-1])
 	}
 	if l.required {
-		code = g.call("nonEmpty", code, quote(list.String()))
+		code = nonEmpty(code, list.String())
 	} else {
-		code = g.call("list", code)
+		code = asList(code)
 	}
-	parameter := inner.item() + ": " + g.importType("Data")
 	if len(lists) > 1 {
-		return code + ".flatMap(" + arrow(parameter, g.repeat(inner, l, element)) + ")"
+		return code.FlatMap(inner.itemDepth(), g.repeat(inner, l, element))
 	}
 	if l.filter != nil {
-		code += ".filter(" + arrow(parameter, l.filter(inner)) + ")"
+		code = code.Filter(inner.itemDepth(), l.filter(inner))
 	}
-	return code + ".map(" + arrow(parameter, element(inner)) + ")"
+	return code.Map(inner.itemDepth(), element(inner))
 }
 
 // deepestList returns the most deeply nested list among paths, which need not be valid.

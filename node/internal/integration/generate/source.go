@@ -7,7 +7,15 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/source/message"
+	"signalbox.internal/node/internal/runtime/pipeline/source/pages"
+	"signalbox.internal/node/internal/runtime/pipeline/source/query"
+	"signalbox.internal/node/internal/runtime/pipeline/source/reader"
+	"signalbox.internal/node/internal/runtime/pipeline/source/unpack"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/timezone"
@@ -125,96 +133,109 @@ func (r *report) delimiter(at, text string) string {
 	return text
 }
 
-func (g *generator) reader() deferred {
-	source, s, before := g.m.Source, runScope(), g.errors
-	var o, params object
-	function := "query"
-	switch {
-	case source.Query != nil:
-		o, params = g.query("source.query", source.Query), g.parameters(s, "source.query.params", source.Query.Params)
-	case Downloads(source):
+// unfinishedSource stands for an invalid query or request. It has no records.
+func unfinishedSource() pipeline.Source {
+	read := func(*pipeline.Run, any) (pipeline.Batches, error) {
+		return func(func(*pipeline.Batch, error) bool) {}, nil
+	}
+	return pipeline.Source{Read: read}
+}
+
+func (g *generator) reader() deferred[pipeline.Source] {
+	before := g.errors
+	var source deferred[pipeline.Source]
+	switch s := g.m.Source; {
+	case s.Query != nil:
+		source = g.querySource(s.Query)
+	case Downloads(s):
 		return g.download()
-	case source.Request != nil:
-		function = "pages"
-		o, params = g.request("source.request", source.Request), g.parameters(s, "source.request.params", source.Request.Params)
+	case s.Request != nil:
+		source = g.pagesSource(s.Request)
 	default:
 		return g.message()
 	}
 	if g.errors > before {
-		return func() string { return "() => []" }
+		return unfinishedSource
 	}
-	if len(params) > 0 {
-		o.set("params", s.arrow(nil, params.String()))
-	}
-	return func() string {
-		g.setNotations(&o, nil)
-		g.setNumbers(&o)
-		return g.call(function, o.String())
+	return source
+}
+
+func (g *generator) querySource(q *model.Query) deferred[pipeline.Source] {
+	g.query("source.query", q)
+	o := query.Options{Connection: q.Connection, SQL: q.SQL, Params: g.runParameters("source.query.params", q.Params)}
+	return func() pipeline.Source {
+		o.Notations, o.Numbers = g.checkedColumns(nil), g.commaColumns()
+		return query.New(o)
 	}
 }
 
-func (g *generator) message() deferred {
-	o := g.readingOptions("source.records", g.m.Source.Records)
-	if unpacks(g.m.Source) {
-		return g.reading("unpack", o)
+func (g *generator) pagesSource(r *model.Request) deferred[pipeline.Source] {
+	o := g.request("source.request", r)
+	o.Params = g.runParameters("source.request.params", r.Params)
+	return func() pipeline.Source {
+		o.Notations = g.checkedColumns(nil)
+		return pages.New(o)
 	}
-	return g.reading("message", o)
 }
 
-// readingOptions returns how content is split into records. at is the setting that has the path of their list.
-func (g *generator) readingOptions(at, list string) (o object) {
+// runParameters returns the function for the parameters of the source, or nil if it has none.
+func (g *generator) runParameters(at string, values map[string]model.Value) pipeline.MetaFunc[*value.Object] {
+	if len(values) == 0 {
+		return nil
+	}
+	return expr.MetaFunc[*value.Object](g.parameters(runScope(), at, values))
+}
+
+func (g *generator) message() deferred[pipeline.Source] {
+	reading := g.reading("source.records", g.m.Source.Records)
+	return func() pipeline.Source {
+		o := reading()
+		if unpacks(g.m.Source) {
+			return unpack.New(o)
+		}
+		whole, parts := g.fileColumns()
+		return message.New(o, whole, parts)
+	}
+}
+
+// reading returns how content is split into records. at is the setting that has the path of their list. The columns
+// are known once all targets are compiled.
+func (g *generator) reading(at, list string) deferred[message.Options] {
 	s := g.m.Source
-	o.option("format", s.Format)
-	o.option("base64", s.Request == nil && bodyOf(s) == "binary")
-	o.option("attachments", s.Attachments)
-	o.option("entries", s.Entries)
-	o.option("entryCharset", g.charset("source.entry_charset", s.EntryCharset))
+	o := message.Options{Base64: s.Request == nil && bodyOf(s) == "binary", Attachments: s.Attachments}
+	o.Settings = reader.Settings{
+		Format: s.Format, Entries: s.Entries, Sheet: s.Sheet, Columns: s.Columns, BytePositions: s.BytePositions,
+		ExactHL7: relaysHL7(g.m), NoHeader: s.NoHeader, Footer: s.Footer,
+	}
+	o.EntryCharset = g.charset("source.entry_charset", s.EntryCharset)
 	records := g.path(at, strings.TrimSuffix(list, "[]"))
 	if listsOf(records) != nil {
 		g.fail(at, "invalid", "reason", "must be the outermost list; select an inner list with each in a target")
 	}
-	o.option("records", namesOf(records))
-	o.option("delimiter", g.delimiter("source.delimiter", s.Delimiter))
-	o.option("charset", g.charset("source.charset", cmp.Or(s.Charset, textSetting(s.Channel, "file.charset"))))
-	o.option("sheet", s.Sheet)
-	o.option("columns", s.Columns)
-	o.option("quote", g.quoteCharacter(s))
-	o.option("bytePositions", s.BytePositions)
-	o.option("recordLength", g.upTo("source.record_length", s.RecordLength, 1<<20))
-	o.option("minRecords", g.upTo("source.min_records", s.MinRecords, 1e9))
-	o.option("exactHl7", relaysHL7(g.m))
-	o.option("noHeader", s.NoHeader)
-	o.option("skip", g.upTo("source.skip", s.Skip, 1000))
-	o.option("skipLast", g.upTo("source.skip_last", s.SkipLast, 100))
-	o.option("footer", s.Footer)
+	o.Records = namesOf(records)
+	o.Delimiter = g.delimiter("source.delimiter", s.Delimiter)
+	o.Charset = g.charset("source.charset", cmp.Or(s.Charset, textSetting(s.Channel, "file.charset")))
+	o.Quote = g.quoteCharacter(s)
+	o.RecordLength = g.upTo("source.record_length", s.RecordLength, 1<<20)
+	o.MinRecords = g.upTo("source.min_records", s.MinRecords, 1e9)
+	o.Skip = g.upTo("source.skip", s.Skip, 1000)
+	o.SkipLast = g.upTo("source.skip_last", s.SkipLast, 100)
 	if s.Format == "xlsx" {
-		o.option("decimal", s.Decimal)
+		o.Decimal = s.Decimal
 	}
-	return o
-}
-
-// reading returns the call of a source that parses content. The columns are known once all targets are generated.
-func (g *generator) reading(function string, o object) deferred {
-	return func() string {
-		o.option("expect", g.columns)
-		o.option("usesFileName", g.usesFileName && g.m.Source.Format != "bytes")
-		o = append(o, g.earlyFilters()...)
-		args := []string{o.String()}
-		if function != "unpack" {
-			args = append(args, g.notationsCode()...)
-		}
-		return g.call(function, args...)
+	return func() message.Options {
+		o.Expect, o.UsesFileName = g.columns, g.usesFileName && s.Format != "bytes"
+		o.Only, o.OnlyFiles = g.earlyFilters()
+		return o
 	}
 }
 
-func (g *generator) query(at string, q *model.Query) (o object) {
-	g.dependOn("ctx.conn.sql", q.Connection)
-	o.option("connection", g.require(at+".connection", q.Connection))
-	o.option("sql", g.require(at+".sql", q.SQL))
-	return o
+func (g *generator) query(at string, q *model.Query) *pipeline.Statement {
+	g.dependOn("sql", q.Connection)
+	return &pipeline.Statement{Connection: g.require(at+".connection", q.Connection), SQL: g.require(at+".sql", q.SQL)}
 }
 
-func (g *generator) request(at string, r *model.Request) (o object) {
+func (g *generator) request(at string, r *model.Request) pages.Options {
 	g.checkURL(at+".path", r.Path)
 	for _, name := range slices.Sorted(maps.Keys(r.Params)) {
 		g.checkCredential(at+".params."+name, name, r.Params[name])
@@ -224,33 +245,29 @@ func (g *generator) request(at string, r *model.Request) (o object) {
 			g.fail(at+".params", "field_unmapped", "name", match[1])
 		}
 	}
-	g.dependOn("ctx.conn.http", r.Connection)
-	o.option("connection", g.require(at+".connection", r.Connection))
-	o.option("path", r.Path)
-	o.option("records", g.path(at+".records", strings.TrimSuffix(r.Records, "[]")))
+	g.dependOn("http", r.Connection)
+	o := pages.Options{Connection: g.require(at+".connection", r.Connection), Path: r.Path, AllowPartial: r.AllowPartial}
+	o.Records = pathOf(g.path(at+".records", strings.TrimSuffix(r.Records, "[]")))
 	if r.Paging != nil {
-		o.set("paging", g.paging(at+".paging", r.Paging).String())
+		o.Paging = g.paging(at+".paging", r.Paging)
 	}
-	o.option("allowPartial", r.AllowPartial)
 	return o
 }
 
-func (g *generator) paging(at string, p *model.Paging) (o object) {
-	o.option("style", g.requireChoice(at+".style", p.Style, "page, offset, cursor, url, link"))
+func (g *generator) paging(at string, p *model.Paging) *pages.Paging {
+	o := &pages.Paging{Style: g.requireChoice(at+".style", p.Style, "page, offset, cursor, url, link"), SizeParam: p.SizeParam}
 	if among(p.Style, "page, offset, cursor") {
-		o.option("param", p.Param)
+		o.Param = p.Param
 	}
 	if among(p.Style, "cursor, url") {
-		o.option("next", g.path(at+".next", p.Next))
+		o.Next = pathOf(g.path(at+".next", p.Next))
 	}
 	if p.Start != nil {
-		o.set("start", literal(g.upTo(at+".start", *p.Start, 1e9)))
+		o.Start = new(g.upTo(at+".start", *p.Start, 1e9))
 	}
 	if p.SizeParam != "" && p.Size == 0 {
 		g.fail(at+".size", "required")
 	}
-	o.option("sizeParam", p.SizeParam)
-	o.option("size", g.upTo(at+".size", p.Size, 1e6))
-	o.option("maxPages", g.upTo(at+".max_pages", p.MaxPages, 1e6))
+	o.Size, o.MaxPages = g.upTo(at+".size", p.Size, 1e6), g.upTo(at+".max_pages", p.MaxPages, 1e6)
 	return o
 }

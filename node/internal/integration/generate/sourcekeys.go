@@ -3,10 +3,11 @@ package generate
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
 )
 
 // keyRemedy returns the setting that keeps different values of a key column apart, or "" if its conversion cannot
@@ -26,8 +27,8 @@ func keyRemedy(f field) string {
 	return ""
 }
 
-// setSourceKeys adds the SDK's SourceKeys to a table target, with which the node finds different keys that become one.
-func (g *generator) setSourceKeys(t *target, o *object) {
+// setSourceKeys adds the settings of a table target with which a run finds different keys that become one.
+func (g *generator) setSourceKeys(t *target, o *pipeline.Target) {
 	if t.SQL == nil || t.SQL.Mode == "insert" || g.errors > 0 || g.late.after != nil {
 		return
 	}
@@ -38,24 +39,23 @@ func (g *generator) setSourceKeys(t *target, o *object) {
 	if len(key) == 0 {
 		return
 	}
-	s := recordScope()
-	values := g.perResult(s, t, func(s scope) string {
-		codes := mapped(key, func(f field) string { return g.read(s, f.at+".value", f.Value.From).code })
+	values := g.perResult(recordScope(), t, func(s scope) expr.Expr {
+		codes := mapped(key, func(f field) expr.Expr { return g.read(s, f.at+".value", f.Value.From).code })
 		if len(codes) == 1 {
 			return codes[0]
 		}
-		return array(codes)
+		return expr.List(codes...)
 	})
-	var keys object
-	keys.set("columns", literal(mapped(key, func(f field) string { return f.path[0].Name })))
-	keys.set("remedy", quote(strings.Join(mapped(key, keyRemedy), ", or ")))
-	keys.set("read", s.arrow(nil, values))
-	o.set("sourceKeys", keys.String())
+	o.SourceKeys = &pipeline.SourceKeys{
+		Columns: mapped(key, func(f field) string { return f.path[0].Name }),
+		Remedy:  strings.Join(mapped(key, keyRemedy), ", or "),
+		Read:    expr.Func[[]any](values),
+	}
 }
 
 // setChangedKey states where the step changed has the key of a table, if that copies it, and if each record that the step
 // skips has a row there. Only a collation can then hide a collision, which needs a text column.
-func (g *generator) setChangedKey(t *target, o *object) {
+func (g *generator) setChangedKey(t *target, o *pipeline.Target) {
 	at := g.changedIndex()
 	mayExclude := func(s model.Step) bool { return s.Filter != nil || s.Lookup != nil && s.Lookup.OnMissing == "skip" }
 	hasRowPerRecord := !g.grouped && t.When == nil && !t.Otherwise && t.Each == ""
@@ -78,12 +78,12 @@ func (g *generator) setChangedKey(t *target, o *object) {
 		positions, hasText = append(positions, position), hasText || typ == "text"
 	}
 	if hasText {
-		o.set("changedKey", array(mapped(positions, strconv.Itoa)))
+		o.ChangedKey = positions
 	}
 }
 
 // perResult returns an array with a value for each result of a record.
-func (g *generator) perResult(s scope, t *target, value func(scope) string) string {
+func (g *generator) perResult(s scope, t *target, value func(scope) expr.Expr) expr.Expr {
 	switch {
 	case t.perResult != nil:
 		return t.perResult(s, value)

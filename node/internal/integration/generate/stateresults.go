@@ -4,20 +4,23 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"signalbox.internal/node/internal/runtime/pipeline/target/table"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 // This file alone decides what each target gets for a value that is absent, null or empty.
 
-const (
-	xmlNil  = `{ "@xmlns:xsi": "http://www.w3.org/2001/XMLSchema-instance", "@xsi:nil": "true" }`
-	hl7Null = `{ escaped: "\"\"" }`
+var (
+	xmlNil  = value.Of("@xmlns:xsi", "http://www.w3.org/2001/XMLSchema-instance", "@xsi:nil", "true")
+	hl7Null = value.Of("escaped", `""`)
 )
 
-// stateResults has the code of a field's value for each state, or "" to omit the field. An absent value is always
+// stateResults has a field's value for each state, or none to omit the field. An absent value is always
 // omitted. nil is a null that can only mean "delete": HL7's "", xsi:nil or the constant.
 //
 // The zero value leaves an empty value to the converter, which omits it from a document and makes it null in a row.
-type stateResults struct{ empty, null, nil string }
+type stateResults struct{ empty, null, nil any }
 
 func (f field) isRequired() bool { return f.Required && !f.Retain }
 
@@ -29,40 +32,40 @@ func (t *target) retains(f field) bool { return f.Retain || t.SQL != nil && t.SQ
 func (g *generator) resultsOf(t *target, f field) (r stateResults) {
 	switch {
 	case g.omitsFromRow(t, f):
-		r = stateResults{null: "null", nil: "null"}
+		r = stateResults{null: value.Null, nil: value.Null}
 		if t.SQL.OnEmpty == "erase" && !f.Retain {
-			r.empty = "null"
+			r.empty = value.Null
 		}
 	case t.flat, f.path[len(f.path)-1].List && f.OnEmpty == "":
 		return r
 	default:
 		null := t.nullOf(f)
-		r.empty = map[string]string{"null": null, "text": `""`}[f.OnEmpty]
+		r.empty = map[string]any{"null": null, "text": ""}[f.OnEmpty]
 		r.null, r.nil = cmp.Or(null, r.empty), cmp.Or(null, r.empty)
 	}
 	if t.retains(f) {
-		r.null = ""
+		r.null = nil
 	}
 	return r
 }
 
-// nullOf returns the code of null in a field of a document, or "" if its format has none. Null then counts as empty.
-func (t *target) nullOf(f field) string {
+// nullOf returns null for a field of a document, or nil if its format has none. Null then counts as empty.
+func (t *target) nullOf(f field) any {
 	name := f.path[len(f.path)-1].Name
 	format := t.documentFormat()
 	switch {
 	case t.patch != nil:
 		return hl7Null
 	case t.HTTP != nil && f.path[0].Name != "json":
-		return ""
+		return nil
 	case format == "form":
-		return `""`
-	case format != "json" && (name == "#text" || strings.HasPrefix(name, "@")):
 		return ""
+	case format != "json" && (name == "#text" || strings.HasPrefix(name, "@")):
+		return nil
 	case format == "xml":
 		return xmlNil
 	}
-	return "null"
+	return value.Null
 }
 
 // documentFormat returns json, xml, soap or form.
@@ -82,21 +85,21 @@ func (t *target) documentFormat() string {
 	return "json"
 }
 
-// omitsFromRow reports whether a column has both null and undefined: one erases, and the other retains the stored value.
+// omitsFromRow reports whether a column has both null and absent values: one erases, and the other retains the stored value.
 // Any other column has only null, and [generator.emptyColumn] states what that does.
 func (g *generator) omitsFromRow(t *target, f field) bool {
 	return t.updatesRows() && !f.isRequired() && !g.isOnlyEmpty(*f.Value)
 }
 
 // emptyColumn sets the option of a table's column with which it can leave the stored value unchanged.
-func (g *generator) emptyColumn(t *target, f field, o *object) {
+func (g *generator) emptyColumn(t *target, f field, c *table.Column) {
 	byDefault := t.updatesRows() && t.SQL.OnEmpty != "erase" && !f.isRequired() && f.Value.Default == "" && f.Value.Constant == ""
 	switch {
 	case slices.Contains(t.SQL.Key, f.path[0].Name):
 	case g.omitsFromRow(t, f):
-		o.option("optional", true)
+		c.Optional = true
 	default:
-		o.option("retain", f.Retain || byDefault)
+		c.Retain = f.Retain || byDefault
 	}
 }
 
@@ -108,7 +111,7 @@ func (g *generator) checkOnEmpty(t *target, f field) {
 	}
 	g.onlyWith(at, t.flat, "documents; a table has sql.on_empty")
 	g.onlyWith(at, f.OnEmpty != "omit" && (f.Retain || f.Required), "fields without retain or required")
-	if f.OnEmpty == "null" && !t.flat && t.nullOf(f) == "" {
+	if f.OnEmpty == "null" && !t.flat && t.nullOf(f) == nil {
 		g.choice(at, f.OnEmpty, "omit, text")
 	}
 }

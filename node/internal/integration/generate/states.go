@@ -5,39 +5,33 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/pipeline/columns"
 )
 
-// Conversions and functions return undefined for an absent, null or empty value alike. A field then evaluates the state
-// of its inputs, which this file generates. Records therefore stay as they are, and so do their digests.
+// Conversions and functions return no value for an absent, null or empty value alike. A field then evaluates the state
+// of its inputs, which this file compiles. Records therefore stay as they are, and so do their digests.
 
-// emptyState is the code of the state of empty text.
-const emptyState = `""`
+// emptyState is the state of empty text.
+var emptyState = expr.Constant("")
 
-// computedState describes the state of the field that a compute step adds.
-type computedState struct {
-	function  string // empty if the state is always [emptyState]
-	meta, ctx bool   // the function needs them
-}
-
-// state returns the code of the state that a value has if it is empty.
-func (g *generator) state(s scope, at string, v model.Value) string {
+// state returns the state that a value has if it is empty.
+func (g *generator) state(s scope, at string, v model.Value) expr.Expr {
 	s.tolerant = true
 	switch {
 	case v.Default != "":
 		return emptyState
 	case isNullOrEndsInNull(v):
-		g.imports["nil"] = true
-		return "nil"
+		return nilState
 	case v.From != "":
 		return g.pathState(s, v.From)
 	case v.Each != "":
-		return cmp.Or(g.listState(s, g.listPath(at+".each", v.Each)), emptyState)
+		return g.listState(s, g.listPath(at+".each", v.Each))
 	case v.Expression != "":
 		return g.expression(s, at+".expression", v.Expression)
 	}
-	var states []string
+	var states []expr.Expr
 	for _, path := range templatePaths(v.Template) {
 		if path != "" {
 			states = append(states, g.pathState(s, path))
@@ -47,13 +41,13 @@ func (g *generator) state(s scope, at string, v model.Value) string {
 		states = append(states, g.state(s, index(at+".args", i), arg))
 	}
 	if v.If == nil {
-		return g.combinedState(states)
+		return stateOfAll(states)
 	}
 	states = append(states, emptyState, emptyState)
-	if states[0] == states[1] {
+	if states[0].Is(states[1]) {
 		return states[0]
 	}
-	return "(" + g.condition(s, at+".if", *v.If) + " ? " + states[0] + " : " + states[1] + ")"
+	return expr.If(g.condition(s, at+".if", *v.If), states[0], states[1])
 }
 
 // isNullOrEndsInNull reports whether a value is the constant null, or falls back to it.
@@ -61,22 +55,22 @@ func isNullOrEndsInNull(v model.Value) bool {
 	return v.Null || v.Op == "first" && len(v.Args) > 0 && v.Args[len(v.Args)-1].Null
 }
 
-func (g *generator) combinedState(states []string) string {
-	states = slices.DeleteFunc(slices.Compact(slices.Sorted(slices.Values(states))), func(code string) bool { return code == emptyState })
-	switch len(states) {
+// stateOfAll returns the state of a value that is computed from several.
+func stateOfAll(states []expr.Expr) expr.Expr {
+	slices.SortFunc(states, func(a, b expr.Expr) int { return cmp.Compare(a.Key, b.Key) })
+	switch states = slices.DeleteFunc(slices.CompactFunc(states, expr.Expr.Is), emptyState.Is); len(states) {
 	case 0:
 		return emptyState
 	case 1:
 		return states[0]
 	}
-	return g.call("combinedState", states...)
+	return combinedState(states)
 }
 
-func (g *generator) pathState(s scope, text string) string {
+func (g *generator) pathState(s scope, text string) expr.Expr {
 	p := g.fieldPath("", text)
 	if len(p) == 3 && p[0].Name == "$meta" {
-		s.meta = true
-		return g.stateAt("meta", p[1:])
+		return stateAt(expr.MetaFields, p[1:])
 	}
 	if g.isNeverNull(p) {
 		return emptyState
@@ -87,30 +81,26 @@ func (g *generator) pathState(s scope, text string) string {
 	isHL7 := g.m.Source.Format == "hl7" && !strings.Contains(g.withinRow(p).String(), "$")
 	switch {
 	case listsOf(rest) != nil:
-		return cmp.Or(g.listState(s, p), emptyState)
+		return g.listState(s, p)
 	case isComputed && len(rest) > 0:
-		return g.callStepState(s, step, p, g.access(from, rest[:len(rest)-1]))
+		return g.callStepState(s, step, p, access(from, rest[:len(rest)-1]))
 	case isHL7 && isRepetition(p[:len(p)-len(rest)]):
-		return g.call("hl7State", from, repetitionPath(from, rest))
+		return hl7State(from, repetitionPath(from, rest))
 	case isHL7 && len(rest) == 1:
-		return g.call("hl7State", from, quote(rest[0].Name))
+		return hl7State(from, expr.Constant(rest[0].Name))
 	}
-	return g.stateAt(from, rest)
+	return stateAt(from, rest)
 }
 
-func (g *generator) stateAt(from string, p model.Path) string {
-	return g.call("stateAt", append([]string{from}, mapped(p, segmentLiteral)...)...)
-}
-
-// listState returns the state of the first list in a path that is not in scope. It returns "" if there is none, or if
-// the source cannot distinguish an absent list from an empty one.
-func (g *generator) listState(s scope, p model.Path) string {
+// listState returns the state of the first list in a path that is not in scope. It is [emptyState] if there is none,
+// or if the source cannot distinguish an absent list from an empty one.
+func (g *generator) listState(s scope, p model.Path) expr.Expr {
 	from, rest := g.locate(s, p)
 	lists := listsOf(rest)
 	if len(lists) == 0 || among(g.m.Source.Format, "xml, hl7") || rest[0].List || rest[0] == rowsPath[0] {
-		return ""
+		return emptyState
 	}
-	return g.stateAt(from, lists[0][:len(lists[0])-1])
+	return stateAt(from, lists[0][:len(lists[0])-1])
 }
 
 // isNeverNull reports whether a path is always present: a required column of a file, a total, or metadata.
@@ -132,7 +122,7 @@ func (g *generator) isNeverNull(p model.Path) bool {
 	return isColumn || slices.ContainsFunc(g.m.Steps, isTotal)
 }
 
-// isOnlyEmpty reports whether a value can be empty, but neither absent nor null. Its state then needs no code.
+// isOnlyEmpty reports whether a value can be empty, but neither absent nor null. Its state is then never evaluated.
 func (g *generator) isOnlyEmpty(v model.Value) bool {
 	if v.Default != "" {
 		return true
@@ -162,96 +152,67 @@ func (g *generator) computeStepOf(p model.Path) (int, bool) {
 }
 
 // callStepState returns the state of a computed field at p, which is a member of item.
-func (g *generator) callStepState(s scope, step int, p model.Path, item string) string {
-	state, record := g.stepState(step), "record"
-	if state.function == "" {
+func (g *generator) callStepState(s scope, step int, p model.Path, item expr.Expr) expr.Expr {
+	state, record := g.stepState(step), expr.Record
+	if state.Is(emptyState) {
 		return emptyState
 	}
 	if g.grouped && hasPrefix(p, rowsPath) && !g.followsGroup(step) {
 		record, _ = s.locate(rowsPath)
 	}
-	args := []string{record, item}
-	if state.meta || state.ctx {
-		s.meta, args = true, append(args, "meta")
-	}
-	if state.ctx {
-		s.ctx, args = true, append(args, "ctx")
-	}
-	return state.function + "(" + strings.Join(args, ", ") + ")"
+	return expr.Subroutine(step, state, record, item)
 }
 
 func (g *generator) followsGroup(step int) bool {
 	return slices.ContainsFunc(g.m.Steps[:step], func(s model.Step) bool { return s.Group != nil })
 }
 
-// stepState declares the function for the state of a compute step when it is first needed.
-func (g *generator) stepState(i int) computedState {
+// stepState compiles the state of a compute step when it is first needed.
+func (g *generator) stepState(i int) expr.Expr {
 	if state, ok := g.computedStates[i]; ok {
 		return state
 	}
-	g.computedStates[i] = computedState{}
+	g.computedStates[i] = emptyState
 	defer func(grouped bool) { g.grouped = grouped }(g.grouped)
 	g.grouped = g.followsGroup(i)
 	at, step, s := index("steps", i), g.m.Steps[i], recordScope()
 	if each := g.listPath(at+".each", step.Each); each != nil {
 		s = s.enter(each)
 	}
-	code := g.state(s, at+".compute", *step.Compute)
-	parameters := []string{"record", "item", "meta", "ctx"}
-	switch {
-	case code == emptyState:
-		return computedState{}
-	case s.ctx:
-	case s.meta:
-		parameters = parameters[:3]
-	case len(s.variables) > 1:
-		parameters = parameters[:2]
-	default:
-		parameters = parameters[:1]
-	}
-	function := g.hoist("stateOf", step.Name, g.call("stepState", arrow(strings.Join(parameters, ", "), code)))
-	g.computedStates[i] = computedState{function: function, meta: s.meta, ctx: s.ctx}
-	return g.computedStates[i]
+	state := g.state(s, at+".compute", *step.Compute)
+	g.computedStates[i] = state
+	return state
 }
 
-// withStates completes the code of a converted value with what its target gets for each state.
-func (g *generator) withStates(s scope, f field, code string, results stateResults) string {
+// withStates completes a converted value with what its target gets for each state.
+func (g *generator) withStates(s scope, f field, code expr.Expr, results stateResults) expr.Expr {
 	state := emptyState
 	if results != (stateResults{}) && !f.isRequired() && !g.isOnlyEmpty(*f.Value) {
-		// The value has already noted what it reads.
-		quiet := s
-		quiet.usage = &usage{}
-		state = g.state(quiet, f.at+".value", *f.Value)
-		s.meta, s.ctx = s.meta || quiet.meta, s.ctx || quiet.ctx
+		s.usage = &usage{} // the value has already noted what it reads
+		state = g.state(s, f.at+".value", *f.Value)
 	}
-	if state == emptyState {
-		if results.empty == "" || f.isRequired() {
-			return code
-		}
-		return code + " ?? " + results.empty
+	switch {
+	case !state.Is(emptyState):
+		return code.Or(byState(results, state))
+	case results.empty == nil || f.isRequired():
+		return code
 	}
-	var o object
-	for _, entry := range [][2]string{{"empty", results.empty}, {"null", results.null}, {"nil", results.nil}} {
-		if entry[1] != "" {
-			o.set(entry[0], entry[1])
-		}
-	}
-	return code + " ?? " + g.hoist("empty", "value", g.call("byState", o.String())) + "(" + state + ")"
+	return code.Or(expr.Constant(results.empty))
 }
 
-// convertedField returns the code of a field's value in its target.
-func (g *generator) convertedField(s scope, t *target, f field, o operand, context columns.Context) string {
+// convertedField returns a field's value in its target.
+func (g *generator) convertedField(s scope, t *target, f field, o operand, context columns.Context) expr.Expr {
 	results := g.resultsOf(t, f)
 	context.OmitsEmpty = results != (stateResults{})
 	context.MarksNumbers = g.noteUntyped(t, f, o).Comma
-	return g.withStates(s, f, g.converter(f.at+".value", o, f.Field, context)+"("+o.code+")", results)
+	return g.withStates(s, f, g.converter(f.at+".value", o, f.Field, context).of(o.code), results)
 }
 
-// unlessAbsent returns the code of a list of results, or fallback if the source lacks the list that it follows.
-func (g *generator) unlessAbsent(s scope, list model.Path, code, fallback string) string {
+// unlessAbsent returns a list of results, or fallback if the source lacks the list that it follows.
+func (g *generator) unlessAbsent(s scope, list model.Path, code, fallback expr.Expr) expr.Expr {
 	state := g.listState(s, list)
-	if state == "" {
+	if state.Is(emptyState) {
 		return code
 	}
-	return "(" + state + " === undefined ? " + fallback + " : " + code + ")"
+	return expr.If(isAbsent(state), fallback, code)
 }

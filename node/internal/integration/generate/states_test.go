@@ -19,16 +19,20 @@ func TestNullInYAML(t *testing.T) {
 	}
 }
 
-func TestStatesOfStepsGrowLinearly(t *testing.T) {
-	size := func(count int) int {
-		steps := "{name: s0, compute: a}, {name: s1, compute: b}"
-		for i := 2; i < count; i++ {
-			steps += fmt.Sprintf(", {name: s%d, compute: {op: first, args: [$s%d, $s%d]}}", i, i-1, i-2)
-		}
-		return len(Generate(mustParse(t, fmt.Sprintf("{name: x, source: {channel: {}}, steps: [%s], "+
-			"targets: [{name: t, publish: {broker: topic, topic: t}, fields: [{to: a, value: $s%d}]}]}", steps, count-1))).Files["src/integration.ts"])
+// The state of the last step depends on that of the first in billions of ways, so each must be evaluated only once.
+func TestStatesOfStepsAreReused(t *testing.T) {
+	steps := "{name: s0, compute: a}, {name: s1, compute: b}"
+	for i := 2; i < maxSteps; i++ {
+		steps += fmt.Sprintf(", {name: s%d, compute: {op: first, args: [$s%d, $s%d]}}", i, i-1, i-2)
 	}
-	if small, large := size(10), size(20); large > 3*small {
-		t.Errorf("got %d bytes for 10 steps, and %d for 20", small, large)
+	in := mustLoad(t, validResult(t, fmt.Sprintf("source: {channel: {}}\nsteps: [%s]\n"+
+		"targets: [{name: t, publish: {broker: topic, topic: t}, fields: [{to: a, value: $s%d}, {to: c, value: c}]}]", steps, maxSteps-1)))
+	for want, record := range map[string]any{
+		`{"a":null,"c":"1"}`: value.Of("a", value.Null, "b", "", "c", "1"),
+		`{"c":"1"}`:          value.Of("a", value.Null, "c", "1"),
+	} {
+		if got := mapRecord(t, in, record); got != `[{"topic":"t","json":`+want+"}]" {
+			t.Errorf("%s: got %s, want %s", value.JSON(record), got, want)
+		}
 	}
 }

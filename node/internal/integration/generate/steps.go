@@ -6,28 +6,40 @@ import (
 	"regexp"
 	"slices"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	responses "signalbox.internal/node/internal/runtime/pipeline/response"
+	"signalbox.internal/node/internal/runtime/pipeline/step/compute"
+	"signalbox.internal/node/internal/runtime/pipeline/step/filter"
+	"signalbox.internal/node/internal/runtime/pipeline/step/lookup"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 var stepName = regexp.MustCompile(`^\pL[\pL\pN_-]{0,59}$`)
 
-func (g *generator) steps() (steps []deferred) {
+func (g *generator) steps() (steps []deferred[pipeline.Step]) {
 	for i, step := range g.m.Steps {
 		g.recordStage()
 		before, columns := g.errors, g.columns
-		code := g.step(index("steps", i), step)
+		compiled := g.step(index("steps", i), step)
 		if g.errors > before {
-			g.columns, code = columns, func() string { return g.call("filter", "() => true") }
+			g.columns, compiled = columns, unfinishedStep
 		} else {
 			g.noteComputed(i)
 		}
-		steps = append(steps, code)
+		steps = append(steps, compiled)
 	}
 	g.recordStage()
 	return steps
 }
 
-func (g *generator) step(at string, step model.Step) deferred {
+// unfinishedStep stands for an invalid step. It passes all records.
+func unfinishedStep() pipeline.Step {
+	return filter.New(filter.Options{Test: expr.Func[bool](expr.True)})
+}
+
+func (g *generator) step(at string, step model.Step) deferred[pipeline.Step] {
 	if !g.oneOf(at, "filter, compute, lookup, group, changed", step.Filter != nil, step.Compute != nil, step.Lookup != nil, step.Group != nil, step.Changed != nil) {
 		return nil
 	}
@@ -37,7 +49,6 @@ func (g *generator) step(at string, step model.Step) deferred {
 	if each != nil {
 		s = s.enter(each)
 	}
-	var code string
 	switch {
 	case step.Group != nil:
 		return g.group(at+".group", *step.Group)
@@ -45,32 +56,26 @@ func (g *generator) step(at string, step model.Step) deferred {
 		return g.changed(at+".changed", step.Changed)
 	case step.Filter != nil:
 		test := g.condition(s, at+".filter", *step.Filter)
-		code = g.call("filter", s.arrow(g.shapeCheck(s, "filter"), test))
+		test = test.After(g.shapeCheck(s)...)
+		return func() pipeline.Step { return filter.New(filter.Options{Test: expr.Func[bool](test)}) }
 	case step.Lookup != nil:
 		return g.lookup(s, at, step, each)
-	default:
-		s.mark = sourceMark // a later step or target may read the result as a number
-		o := g.value(s, at+".compute", *step.Compute, "")
-		args := []string{quote("$" + step.Name), g.stepFunction(s, step.Name, o.code)}
-		if each != nil {
-			args = append(args, literal(g.stepList(each)))
-		}
-		o.constant = ""
-		g.declare(g.newField(at+".name", each, step.Name), origin{operand: o, added: true, optional: true})
-		code = g.call("compute", args...)
 	}
-	return func() string { return code }
+	s.mark = sourceMark // a later step or target may read the result as a number
+	o := g.value(s, at+".compute", *step.Compute, "")
+	options := compute.Options{Name: "$" + step.Name, Value: expr.ItemFunc[any](g.withStepCheck(s, o.code)), Each: g.stepList(each)}
+	o.constant = ""
+	g.declare(g.newField(at+".name", each, step.Name), origin{operand: o, added: true, optional: true})
+	return func() pipeline.Step { return compute.New(options) }
 }
 
-// stepFunction returns the function of a step. For the elements of a list, it checks the record only once.
-func (g *generator) stepFunction(s scope, name, result string) string {
-	checks := g.shapeCheck(s, name)
-	if len(checks) > 0 && len(s.variables) > 1 {
-		checked := g.newName("seen", name)
-		g.constants = append(g.constants, "const "+checked+" = new WeakSet<object>();")
-		checks = []string{"if (!" + checked + ".has(record)) " + checks[0], checked + ".add(record);"}
+// withStepCheck adds the check for the fields that a step reads. For the elements of a list, it runs once per record.
+func (g *generator) withStepCheck(s scope, result expr.Expr) expr.Expr {
+	checks := g.shapeCheck(s)
+	if len(s.variables) > 1 {
+		checks = mapped(checks, expr.OncePerRecord)
 	}
-	return s.arrow(checks, result)
+	return result.After(checks...)
 }
 
 // newField returns the path of the field that a step adds.
@@ -87,29 +92,30 @@ func (g *generator) newField(at string, each model.Path, name string) model.Path
 	return p
 }
 
-func (g *generator) lookup(s scope, stepAt string, step model.Step, each model.Path) deferred {
+func (g *generator) lookup(s scope, stepAt string, step model.Step, each model.Path) deferred[pipeline.Step] {
 	at, l, before := stepAt+".lookup", step.Lookup, g.errors
 	g.external = true
-	var o, params object
+	var o lookup.Options
+	params := expr.Absent
 	switch {
 	case !g.limit(at+".fields", len(l.Fields), maxFields):
 		return nil
 	case !g.oneOf(at, "table, query, request", l.Table != nil, l.Query != nil, l.Request != nil):
 	case l.Table != nil:
-		o.set("table", g.lookupTable(at+".table", l).String())
+		o.Table = g.lookupTable(at+".table", l)
 		params = g.parameters(s, at+".table.match", l.Table.Match)
 	case l.Query != nil:
-		o.set("query", g.query(at+".query", l.Query).String())
+		o.Query = g.query(at+".query", l.Query)
 		params = g.parameters(s, at+".query.params", l.Query.Params)
 	default:
 		g.onlyWith(at+".request.paging", l.Request.Paging != nil, "source.request")
-		o.set("request", g.request(at+".request", l.Request).String())
+		r := g.request(at+".request", l.Request)
+		o.Request = &responses.GetOptions{Connection: r.Connection, Path: r.Path, Records: r.Records, AllowPartial: r.AllowPartial}
 		params = g.parameters(s, at+".request.params", l.Request.Params)
 	}
-	o.set("params", g.stepFunction(s, step.Name, params.String()))
-	o.option("onMissing", g.choice(at+".on_missing", l.OnMissing, "reject, skip, empty"))
-	o.option("onSeveral", g.choice(at+".on_several", l.OnSeveral, "reject, first"))
-	o.option("each", g.stepList(each))
+	o.Params, o.Each = expr.ItemFunc[*value.Object](g.withStepCheck(s, params)), g.stepList(each)
+	o.OnMissing = g.choice(at+".on_missing", l.OnMissing, "reject, skip, empty")
+	o.OnSeveral = g.choice(at+".on_several", l.OnSeveral, "reject, first")
 
 	p := g.newField(stepAt+".name", each, step.Name)
 	row := origin{operand: operand{notation: plain}, added: true, closed: l.Table != nil && len(l.Fields) > 0}
@@ -121,57 +127,56 @@ func (g *generator) lookup(s scope, stepAt string, step model.Step, each model.P
 		field.read = g.fieldNotation(here+".read", field.typ, f.Read)
 		g.declare(slices.Concat(p, g.path(here+".path", g.require(here+".path", f.Path))), origin{operand: field, added: true, optional: row.optional || f.Optional})
 	}
-	return func() string {
+	return func() pipeline.Step {
 		if names, ok := g.lookupFields(p); ok {
-			o.set("fields", array(mapped(names, quote)))
+			o.Fields = append([]string{}, names...) // nil would retain all
 		}
-		g.setNotations(&o, g.withinRow(p))
-		return g.call("lookup", quote("$"+step.Name), o.String())
+		o.Notations = g.checkedColumns(g.withinRow(p))
+		return lookup.New("$"+step.Name, o)
 	}
 }
 
-func (g *generator) lookupTable(at string, l *model.Lookup) (o object) {
+func (g *generator) lookupTable(at string, l *model.Lookup) *lookup.Table {
 	t := l.Table
 	if len(t.Match) == 0 {
 		g.fail(at+".match", "required")
 	}
-	g.dependOn("ctx.conn.sql", t.Connection)
-	o.option("connection", g.require(at+".connection", t.Connection))
-	o.option("driver", g.requireChoice(at+".driver", t.Driver, drivers))
-	o.option("schema", t.Schema)
-	o.option("table", g.require(at+".table", t.Table))
-	var selected []string
+	g.dependOn("sql", t.Connection)
+	o := &lookup.Table{}
+	o.Connection = g.require(at+".connection", t.Connection)
+	o.Driver = g.requireChoice(at+".driver", t.Driver, drivers)
+	o.Schema, o.Table = t.Schema, g.require(at+".table", t.Table)
 	for _, f := range l.Fields {
-		if p := new(report).path("", f.Path); p != nil && !slices.Contains(selected, p[0].Name) {
-			selected = append(selected, p[0].Name)
+		if p := new(report).path("", f.Path); p != nil && !slices.Contains(o.Columns, p[0].Name) {
+			o.Columns = append(o.Columns, p[0].Name)
 		}
 	}
-	o.option("columns", selected)
 	return o
 }
 
 // parameters returns the values for a query or a request. Integers stay text, because they can be codes such as 007.
-func (g *generator) parameters(s scope, at string, values map[string]model.Value) (o object) {
+func (g *generator) parameters(s scope, at string, values map[string]model.Value) expr.Expr {
+	var params expr.Fields
 	if !g.limit(at, len(values), maxArguments) {
-		return nil
+		return params.Object()
 	}
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		here := at + "." + name
-		value := g.value(s, here, values[name], "")
+		o := g.value(s, here, values[name], "")
 		switch {
-		case value.read != "":
-			value.code = g.convert(here, value, readType(value))
-		case isDate(value.typ) || value.typ == "decimal" && g.m.Source.Decimal == "comma":
-			value.code = g.convert(here, value, value.typ)
-		case value.constant == "":
-			value.code = g.call("text", value.code)
+		case o.read != "":
+			o.code = g.convert(here, o, readType(o))
+		case isDate(o.typ) || o.typ == "decimal" && g.m.Source.Decimal == "comma":
+			o.code = g.convert(here, o, o.typ)
+		case o.constant == "":
+			o.code = asText(o.code)
 		}
-		o.set(g.require(here, name), value.code)
+		params.Set(g.require(here, name), o.code)
 	}
-	return o
+	return params.Object()
 }
 
-func (g *generator) group(at string, group model.Group) deferred {
+func (g *generator) group(at string, group model.Group) deferred[pipeline.Step] {
 	if g.grouped {
 		g.fail(at, "duplicate", "name", "group")
 		return nil
@@ -183,53 +188,43 @@ func (g *generator) group(at string, group model.Group) deferred {
 		g.fail(at, "bytes")
 	}
 	s := recordScope()
-	keys := make([]string, len(group.By))
+	keys := make([]expr.Expr, len(group.By))
 	for i, path := range group.By {
-		keys[i] = g.call("text", g.read(s, index(at+".by", i), path).code)
+		keys[i] = asText(g.read(s, index(at+".by", i), path).code)
 	}
-	var o, totals object
-	o.set("groupBy", s.arrow(g.shapeCheck(s, "group"), array(keys)))
+	o := &pipeline.Group{By: expr.Func[[]any](expr.List(keys...).After(g.shapeCheck(s)...)), Totals: make([]pipeline.Total, len(group.Totals))}
 	results := make([]operand, len(group.Totals))
 	for i, total := range group.Totals {
-		var code object
-		code, results[i] = g.total(index(at+".totals", i), total)
-		totals.set("$"+total.Name, code.String())
-	}
-	if len(totals) > 0 {
-		o.set("totals", totals.String())
+		o.Totals[i], results[i] = g.total(index(at+".totals", i), total)
 	}
 	g.declareGroup(at, group, results)
-	return func() string {
-		if fields := g.headerFields(group); len(fields) > 0 {
-			o.set("header", array(fields))
-		}
-		o.set("rows", literal(g.usesRows || len(g.m.Targets) == 0))
-		o.option("streamed", g.streamsRows())
-		return o.String()
+	return func() pipeline.Step {
+		o.Header, o.Rows, o.Streamed = g.headerFields(group), g.usesRows || len(g.m.Targets) == 0, g.streamsRows()
+		return pipeline.Step{Group: o}
 	}
 }
 
-// total returns the SDK's Total, and describes its result.
-func (g *generator) total(at string, total model.Total) (o object, result operand) {
-	o.option("op", g.requireChoice(at+".op", total.Op, "sum, count, min, max, first"))
+// total returns a total of a group, and describes its result.
+func (g *generator) total(at string, total model.Total) (o pipeline.Total, result operand) {
+	o = pipeline.Total{Field: "$" + total.Name, Op: g.requireChoice(at+".op", total.Op, "sum, count, min, max, first")}
 	result = operand{typ: "integer", notation: plain}
 	if total.Op == "count" && total.From == "" {
 		return o, result
 	}
 	s := recordScope()
-	value := g.read(s, at+".from", total.From)
-	switch typ := g.usedType(value, child(nil, "$"+total.Name)); {
+	from := g.read(s, at+".from", total.From)
+	var code expr.Expr
+	switch typ := g.usedType(from, child(nil, o.Field)); {
 	case total.Op == "count":
-		value.code = g.call("text", value.code) + ` && "1"`
+		code = expr.If(isAbsent(asText(from.code)), expr.Absent, expr.Constant("1"))
 	case total.Op == "first":
-		result, value.code = value, g.call("text", value.code)
+		result, code = from, asText(from.code)
 	case total.Op != "sum" && among(typ, "date, time, datetime"):
-		o.set("type", quote(typ))
-		result.typ, value.code = typ, g.convert(at+".from", value, typ)
+		o.Type, result.typ, code = typ, typ, g.convert(at+".from", from, typ)
 	default:
-		result.typ, result.computed, value.code = "decimal", true, g.convert(at+".from", value, "decimal")
+		result.typ, result.computed, code = "decimal", true, g.convert(at+".from", from, "decimal")
 	}
-	o.set("value", s.arrow(g.shapeCheck(s, total.Name), value.code))
+	o.Value = expr.Func[any](code.After(g.shapeCheck(s)...))
 	return o, result
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/pipeline/columns"
 )
@@ -87,7 +88,7 @@ func (g *generator) requireField(t *target, at string, path model.Path) (field, 
 }
 
 // structure returns the part of a result that holds fields, whose paths share their first depth segments.
-func (g *generator) structure(s scope, t *target, fields []field, depth int) string {
+func (g *generator) structure(s scope, t *target, fields []field, depth int) expr.Expr {
 	if i := slices.IndexFunc(fields, field.isMapped); i >= 0 {
 		switch first := fields[i]; {
 		case len(first.path) == depth:
@@ -96,7 +97,7 @@ func (g *generator) structure(s scope, t *target, fields []field, depth int) str
 			return g.targetList(s, t, below(fields, depth, first.path[depth]), depth+1)
 		}
 	}
-	var o object
+	var o expr.Fields
 	seen := map[string]bool{}
 	for _, f := range fields {
 		if len(f.path) <= depth || f.path[depth].List || seen[f.path[depth].Name] {
@@ -105,12 +106,12 @@ func (g *generator) structure(s scope, t *target, fields []field, depth int) str
 		switch segment := f.path[depth]; {
 		case f.isMapped() || t.requiresElement(f, depth+1):
 			seen[segment.Name] = true
-			o.set(segment.Name, g.structure(s, t, below(fields, depth, segment), depth+1))
+			o.Set(segment.Name, g.structure(s, t, below(fields, depth, segment), depth+1))
 		case t.flat && t.SQL == nil:
-			o.set(segment.Name, "null")
+			o.Set(segment.Name, expr.Null)
 		}
 	}
-	return g.optionalElement(o.String(), fields, depth)
+	return optionalElement(o.Object(), fields, depth)
 }
 
 func below(fields []field, depth int, segment model.Segment) (inside []field) {
@@ -129,11 +130,11 @@ func (t *target) requiresElement(f field, depth int) bool {
 }
 
 // optionalElement omits an optional element without values, and checks the required fields of any other.
-func (g *generator) optionalElement(code string, fields []field, depth int) string {
+func optionalElement(code expr.Expr, fields []field, depth int) expr.Expr {
 	if !slices.ContainsFunc(fields, func(f field) bool { return f.isMapped() && slices.Contains(f.Groups, depth) }) {
 		return code
 	}
-	args := []string{code, quote(fields[0].path[:depth].String())}
+	var required [][]string
 	for _, f := range fields {
 		if !f.isMapped() || !f.RequiredInGroup || len(f.group()) != depth {
 			continue
@@ -142,18 +143,20 @@ func (g *generator) optionalElement(code string, fields []field, depth int) stri
 		if lists := listsOf(inside); len(lists) > 0 {
 			inside = lists[0]
 		}
-		if names := literal(namesOf(inside)); !slices.Contains(args, names) {
-			args = append(args, names)
+		names := namesOf(inside)
+		if !slices.ContainsFunc(required, func(other []string) bool { return slices.Equal(other, names) }) {
+			required = append(required, names)
 		}
 	}
+	label := fields[0].path[:depth].String()
 	if depth > 0 && fields[0].path[depth-1].List { // an element without values would only lengthen its list
-		return g.call("optional", args...)
+		return optional(code, label, required)
 	}
-	return g.call("optionalOrNull", args...)
+	return optionalOrNull(code, label, required)
 }
 
 // targetList returns a list with one element for each element of the source list that its own fields use.
-func (g *generator) targetList(s scope, t *target, fields []field, depth int) string {
+func (g *generator) targetList(s scope, t *target, fields []field, depth int) expr.Expr {
 	var paths []string
 	for _, f := range fields {
 		if f.isMapped() && len(listsOf(f.path[depth:])) == 0 {
@@ -161,24 +164,24 @@ func (g *generator) targetList(s scope, t *target, fields []field, depth int) st
 		}
 	}
 	list := g.drivingList(paths)
-	code := g.repeat(s, loop{list: list}, func(s scope) string { return g.structure(s, t, fields, depth) })
+	code := g.repeat(s, loop{list: list}, func(s scope) expr.Expr { return g.structure(s, t, fields, depth) })
 	if t.context.Output == columns.Text || slices.ContainsFunc(fields, func(f field) bool { return slices.Contains(f.Groups, depth) }) {
-		code += ".filter((value) => value !== undefined)"
+		code = withoutAbsent(code)
 	}
 	if t.context.Output == columns.Text || slices.ContainsFunc(fields, func(f field) bool { return f.Needed }) {
 		return code
 	}
-	return g.unlessAbsent(s, list, code, "undefined")
+	return g.unlessAbsent(s, list, code, expr.Absent)
 }
 
-func (g *generator) fieldValue(s scope, t *target, f field) string {
-	return g.orElse(s, "null", func() string {
+func (g *generator) fieldValue(s scope, t *target, f field) expr.Expr {
+	return g.orElse(s, expr.Null, func() expr.Expr {
 		before, context := g.errors, t.context
 		g.checkField(t, f)
 		s.tolerant = f.Retain && !g.readsResponse(*f.Value) // an ID that is absent must not pass as unchanged
 		o := g.withoutDefault(s, f.at+".value", *f.Value, cmp.Or(f.Type, "text"))
 		if g.errors > before {
-			return ""
+			return expr.Null
 		}
 		o.label = strings.Join(namesOf(f.path), ".")
 		switch {

@@ -1,15 +1,34 @@
 package generate
 
 import (
+	"errors"
 	"slices"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/target/table"
 )
 
-const unfinishedWriter = `{ kind: "request", start: () => { throw new Error("the target's settings are invalid"); } }`
+// unfinishedWriter stands for the writer of an invalid target.
+func unfinishedWriter() pipeline.Writer {
+	start := func(*pipeline.Run) (pipeline.Send, error) {
+		return nil, errors.New("the target's settings are invalid")
+	}
+	return pipeline.Writer{Request: &pipeline.RequestWriter{Start: start}}
+}
 
-// target is a [model.Target] while its code is generated.
+// valuesCheck rejects a record without any of the values that the targets map. It is complete after the last target.
+type valuesCheck struct{ check func(record any) error }
+
+func (c *valuesCheck) require(_ *pipeline.Run, record any) error { return c.check(record) }
+
+func (c *valuesCheck) ofRecord() expr.Expr {
+	return expr.Apply("requireValues", func(record any) (any, error) { return nil, c.check(record) }, expr.Record)
+}
+
+// target is a [model.Target] while it is compiled.
 type target struct {
 	model.Target
 	at      string
@@ -19,15 +38,14 @@ type target struct {
 	each    loop
 	patch   *hl7Patch // instead of fields, if its results are HL7 messages
 
-	table     object // the options of toTable
-	notations object // of its untyped columns, which only the mapping shows
+	table *table.Options // only the mapping shows its Notations
 
 	// envelope, if set, adds the address to the content of a result.
-	envelope func(s scope, content string) string
+	envelope func(s scope, content expr.Expr) expr.Expr
 	// combined means that the content is the array of all rows of a record.
 	combined bool
 	// perResult is set if the envelope of combined rows returns an array of results. It returns an array with a value for each.
-	perResult func(s scope, value func(scope) string) string
+	perResult func(s scope, value func(scope) expr.Expr) expr.Expr
 
 	reads    []model.Path // by the whole function
 	values   usage        // of the mapped fields
@@ -35,12 +53,11 @@ type target struct {
 	required bool         // a converter rejects a record without values
 }
 
-func (g *generator) targets() (codes []string) {
+func (g *generator) targets() (targets []pipeline.Target) {
 	if len(g.m.Targets) == 0 {
 		g.fail("targets", "required")
 	}
 	var values []model.Path // that any target maps
-	checked := false
 	for i, spec := range g.m.Targets {
 		t, earlier := &target{Target: spec, at: index("targets", i)}, g.m.Targets[:i]
 		g.limit(t.at+".name", len(g.require(t.at+".name", t.Name)), 100)
@@ -51,36 +68,25 @@ func (g *generator) targets() (codes []string) {
 			g.fail(t.at+".otherwise", "otherwise")
 		}
 		writer := g.queuedWriter(t)
-		var o object
-		o.set("name", quote(t.Name))
-		o.set("destination", g.destination(spec))
-		o.option("conditional", t.When != nil)
-		o.option("otherwise", t.Otherwise)
-		o.set("map", g.inParts(t, g.mapFunction(t)))
-		if t.notations != nil {
-			t.table.set("notations", t.notations.String())
-			writer = g.call("toTable", t.table.String())
-		}
-		o.set("writer", writer)
+		o := pipeline.Target{Name: t.Name, Destination: g.destination(spec), Conditional: t.When != nil, Otherwise: t.Otherwise}
+		o.Map = g.inParts(t, g.mapFunction(t))
+		o.Writer = writer()
 		g.checkResponseSettings(t)
 		g.setSourceKeys(t, &o)
 		g.finishMirror(t, &o)
 		g.finishTarget(i, t, &o)
-		codes = append(codes, o.String())
+		targets = append(targets, o)
 		g.addTests(i, t)
-		checked = checked || t.checksValues()
 		for _, p := range slices.DeleteFunc(t.values.paths, g.isInResponse) {
 			values = appendPath(values, p)
 		}
 	}
-	if checked {
-		g.constants = append(g.constants, "const requireValues = "+g.newCheck("expectAnyValue", values)+";")
-	}
-	return codes
+	g.anyValue.check = expectAnyValue(values, g.m.Source.Format)
+	return targets
 }
 
-// writer returns the code that delivers a target's results, and notes in t what form they have.
-func (g *generator) writer(t *target) (code string) {
+// writer returns what delivers a target's results, and notes in t what form they have.
+func (g *generator) writer(t *target) (writer deferred[pipeline.Writer]) {
 	before := g.errors
 	list := g.listPath(t.at+".each", t.Each)
 	if g.errors == before {
@@ -90,39 +96,37 @@ func (g *generator) writer(t *target) (code string) {
 	if t.Publish == nil || t.Publish.Broker != "topic" {
 		g.require(t.at+".connection", t.Connection)
 	}
-	var o object
-	o.option("connection", t.Connection)
 	switch {
 	case !g.oneOf(t.at, "sql, http, soap, file, mail, publish, hl7", t.SQL != nil, t.HTTP != nil, t.SOAP != nil, t.File != nil, t.Mail != nil, t.Publish != nil, t.HL7 != nil):
 		t.Target = model.Target{Name: t.Name}
 	case t.SQL != nil:
-		code = g.tableWriter(t, o)
+		writer = g.tableWriter(t)
 	case t.HTTP != nil:
-		code = g.httpWriter(t, o)
+		writer = g.httpWriter(t)
 	case t.SOAP != nil:
-		code = g.soapWriter(t, o)
+		writer = g.soapWriter(t)
 	case t.File != nil:
-		code = g.fileWriter(t, o)
+		writer = g.fileWriter(t)
 	case t.Mail != nil:
-		code = g.mailWriter(t, o)
+		writer = g.mailWriter(t)
 	case t.HL7 != nil:
-		code = g.hl7Writer(t, o)
+		writer = g.hl7Writer(t)
 	default:
-		code = g.brokerWriter(t, o)
+		writer = g.brokerWriter(t)
 	}
 	if g.errors > before {
 		return unfinishedWriter
 	}
-	return code
+	return writer
 }
 
-// mapFunction declares the function that returns the results of a record.
-func (g *generator) mapFunction(t *target) string {
+// mapFunction returns the function from a record to its results.
+func (g *generator) mapFunction(t *target) pipeline.Func[[]any] {
 	s := recordScope()
-	var statements []string
-	when := func(s scope) string {
-		return g.orElse(s, "true", func() string { return g.condition(s, t.at+".when", *t.When) })
+	when := func(s scope) expr.Expr {
+		return g.orElse(s, expr.True, func() expr.Expr { return g.condition(s, t.at+".when", *t.When) })
 	}
+	var selects *expr.Expr
 	switch {
 	case t.When == nil:
 	case t.each.list != nil && usesItem(*t.When):
@@ -130,45 +134,58 @@ func (g *generator) mapFunction(t *target) string {
 	default:
 		test := when(s)
 		t.checked = len(s.expected) > 0
-		statements = append(g.shapeCheck(s, t.Name+" condition"), "if (!"+test+") return [];")
+		selects = new(test.After(g.shapeCheck(s)...))
 	}
-	results := g.repeat(s, t.each, func(s scope) string {
+	code := g.results(s, t)
+	t.reads = slices.Concat(t.reads, s.paths)
+	checks := g.elementCheck(s, t)
+	t.checked = t.checked || t.When == nil && len(s.expected) > 0
+	code = code.After(slices.Concat(checks, g.shapeCheck(s))...)
+	if selects != nil {
+		code = expr.If(*selects, code, expr.None)
+	}
+	return expr.Func[[]any](code)
+}
+
+// results returns the list of results of a record that the target's condition has selected.
+func (g *generator) results(s scope, t *target) expr.Expr {
+	rows := g.repeat(s, t.each, func(s scope) expr.Expr {
 		if t.envelope == nil || t.combined {
 			return g.content(s, t)
 		}
 		return t.envelope(s, g.content(s, t))
 	})
 	mayBeEmpty := t.each.list != nil && (t.AllowEmpty || t.each.filter != nil)
-	var last []string
-	if t.combined || mayBeEmpty && t.checksValues() {
-		last, results = []string{"const rows = " + results + ";"}, "rows"
-		if mayBeEmpty && (t.SQL == nil || !t.combined) { // replacing with no rows deletes the stored ones
-			last = append(last, "if (rows.length === 0) return [];")
-		}
+	if !t.combined && (!mayBeEmpty || !t.checksValues()) {
+		return rows.After(g.valuesCheckOf(t)...)
 	}
+	results := expr.Rows
 	switch {
 	case t.perResult != nil:
-		results = t.envelope(s, "rows")
+		results = t.envelope(s, expr.Rows)
 	case t.combined:
-		results = "[" + t.envelope(s, "rows") + "]"
+		results = expr.List(t.envelope(s, expr.Rows))
 		if t.SQL != nil && t.AllowEmpty {
-			results = g.unlessAbsent(s, t.each.list, results, "[]")
+			results = g.unlessAbsent(s, t.each.list, results, expr.None)
 		}
 	}
-	if t.checksValues() && !g.mapsInParts(t) {
-		last = append(last, "requireValues(record);")
+	results = results.After(g.valuesCheckOf(t)...)
+	if mayBeEmpty && (t.SQL == nil || !t.combined) { // replacing with no rows deletes the stored ones
+		results = expr.If(hasElements(expr.Rows), results, expr.None)
 	}
-	t.reads = slices.Concat(t.reads, s.paths)
-	name := g.newName("map", t.Name)
-	statements = append(statements, g.elementCheck(s, t)...)
-	t.checked = t.checked || t.When == nil && len(s.expected) > 0
-	function := s.arrow(slices.Concat(statements, g.shapeCheck(s, t.Name), last), results)
-	g.functions = append(g.functions, "const "+name+": "+g.importType("Target")+`["map"] = `+function+";")
-	return name
+	return expr.WithRows(rows, results)
+}
+
+// valuesCheckOf returns the check, if any, that a record has a value. It requires the target's content.
+func (g *generator) valuesCheckOf(t *target) []expr.Expr {
+	if !t.checksValues() || g.mapsInParts(t) {
+		return nil
+	}
+	return []expr.Expr{g.anyValue.ofRecord()}
 }
 
 // elementCheck is shapeCheck for the fields in an XML list that may be empty, and is then absent.
-func (g *generator) elementCheck(s scope, t *target) []string {
+func (g *generator) elementCheck(s scope, t *target) []expr.Expr {
 	if g.m.Source.Format != "xml" || !t.AllowEmpty || t.each.list == nil {
 		return nil
 	}
@@ -177,16 +194,15 @@ func (g *generator) elementCheck(s scope, t *target) []string {
 		return nil
 	}
 	s.expected = slices.DeleteFunc(s.expected, func(p model.Path) bool { return hasPrefix(p, t.each.list) })
-	elements := g.call("valuesAt", "record", g.hoistPath(t.each.list))
-	return []string{"if (" + elements + ".length > 0) " + g.fieldsCheck(t.Name+" elements", inside)}
+	return []expr.Expr{expr.If(hasElements(valuesAt(expr.Record, t.each.list)), g.fieldsCheck(inside), expr.Absent)}
 }
 
 func (t *target) checksValues() bool {
 	return len(t.values.paths) > 0 && !t.values.opaque && !t.required
 }
 
-// orElse returns the code of a part, or fallback if the part is invalid.
-func (g *generator) orElse(s scope, fallback string, part func() string) string {
+// orElse returns a part, or fallback if the part is invalid.
+func (g *generator) orElse(s scope, fallback expr.Expr, part func() expr.Expr) expr.Expr {
 	before, used, expected := g.errors, *s.usage, g.columns
 	unguarded := g.late.unguarded
 	code := part()
@@ -202,13 +218,13 @@ func (g *generator) orElse(s scope, fallback string, part func() string) string 
 }
 
 // content returns one row or document.
-func (g *generator) content(s scope, t *target) string {
+func (g *generator) content(s scope, t *target) expr.Expr {
 	switch {
 	case t.patch != nil:
 		return g.hl7Content(s, t)
 	case t.Unchanged && g.m.Source.Format == "bytes":
 		g.noteHeader(model.Path{{Name: "content"}})
-		return "record.content"
+		return expr.Record.Member("content")
 	case t.Unchanged && g.grouped && len(s.variables) == 1:
 		g.fail(t.at+".unchanged", "group_unchanged")
 		return s.item()

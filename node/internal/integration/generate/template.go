@@ -1,10 +1,11 @@
 package generate
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strings"
+
+	"signalbox.internal/node/internal/integration/expr"
 )
 
 // templatePart matches literal text, a path with an optional date pattern, or a stray brace.
@@ -24,7 +25,7 @@ func templatePaths(templates ...string) (paths []string) {
 // template returns text with inserted values. In a file name, only $meta.folder can add folders.
 func (g *generator) template(s scope, at, text string, isFileName bool) operand {
 	result := operand{typ: "text"}
-	var codes []string
+	var codes []expr.Expr
 	parts := templatePart.FindAllStringSubmatch(text, maxFields+1)
 	g.limit(at, len(parts), maxFields)
 	for _, part := range parts {
@@ -33,37 +34,37 @@ func (g *generator) template(s scope, at, text string, isFileName bool) operand 
 			if fixed == "" {
 				g.fail(at, "template")
 			}
-			codes = append(codes, quote(braceUnescaper.Replace(fixed)))
+			codes = append(codes, expr.Constant(braceUnescaper.Replace(fixed)))
 			continue
 		}
 		o := g.read(s, at, path)
 		if pattern == "" {
 			o = g.textPart(s, at, o)
-			o.code, result.padded = g.trimmed(o), result.padded || o.padded
+			o.code, result.padded = trimmed(o), result.padded || o.padded
 			if o.read == "" {
 				result.fields = insideTemplate(o.fields, parts)
 			}
 			result.notation, result.computed = result.notation|o.notation, result.computed || o.computed
 		} else {
 			g.checkNotation(at, "datetime", pattern)
-			o.code = g.call("fn.formatDate", g.zone(), g.convert(at, o, "datetime"), quote(pattern))
+			o.code = callFunction("format_date", false, g.zone(), g.convert(at, o, "datetime"), expr.Constant(pattern))
 		}
 		switch {
 		case isFileName && !strings.HasPrefix(path, "$meta."):
-			codes = append(codes, g.call("requiredNamePart", o.code, quote(path)))
+			codes = append(codes, requiredNamePart(o.code, path))
 		case isFileName && path == "$meta.folder":
-			codes = append(codes, g.call("folderPart", o.code))
+			codes = append(codes, folderPart(o.code))
 		case isFileName:
-			codes = append(codes, g.call("namePart", o.code+` ?? ""`))
+			codes = append(codes, namePart(o.code))
 		default:
-			codes = append(codes, "("+o.code+` ?? "")`)
+			codes = append(codes, o.code.Or(emptyText))
 		}
 	}
-	result.code = cmp.Or(strings.Join(codes, " + "), `""`)
+	result.code = expr.Concat(codes...)
 	usesFolder := slices.ContainsFunc(templatePaths(text), func(path string) bool { return among(path, "$meta.folder, $meta.archive") })
 	savesAttachments := g.m.Source.Format == "bytes" && g.m.Source.Attachments != "" // their senders choose the names
 	if isFileName && (usesFolder || savesAttachments || unpacks(g.m.Source)) {
-		result.code = g.call("portablePath", result.code)
+		result.code = portablePath(result.code)
 	}
 	return result
 }

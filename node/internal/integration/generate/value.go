@@ -2,14 +2,16 @@ package generate
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/engine/quickjs/syntax"
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/function"
 	"signalbox.internal/node/library/dates"
 	"signalbox.internal/odb/textfile"
 )
@@ -23,9 +25,9 @@ const (
 	mixed = plain | fromSource
 )
 
-// operand is the code of a value, with what is known about it.
+// operand computes a value, and has what is known about it.
 type operand struct {
-	code     string
+	code     expr.Expr
 	label    string // names it in a rejection
 	typ      string // empty if it is unknown
 	notation notation
@@ -34,10 +36,14 @@ type operand struct {
 	computed bool // it is, or contains, a number that the integration writes with a decimal point
 	padded   bool // its spaces are from pad, and are not trimmed
 
-	fields []fieldText // the fields of the source and of lookups that it can be
+	fields  []fieldText // the fields of the source and of lookups that it can be
+	hl7Copy *expr.Expr  // if it was read from an HL7 field, that field with its parts and escape sequences
 }
 
-var empty = operand{code: "undefined"}
+var (
+	empty     = operand{code: expr.Absent}
+	emptyText = expr.Constant("")
+)
 
 func isNumber(typ string) bool { return typ == "integer" || typ == "decimal" }
 
@@ -51,7 +57,7 @@ func isBlank(v model.Value) bool {
 }
 
 func constant(text string) operand {
-	o := operand{code: quote(text), constant: text}
+	o := operand{code: expr.Constant(text), constant: text}
 	if !columns.ValidConstant("integer", text) && constantType(text) != "" {
 		o.notation = plain
 	}
@@ -81,7 +87,7 @@ func (g *generator) value(s scope, at string, v model.Value, want string) operan
 		return o
 	}
 	result, codes := g.alternatives(at, []operand{o, constant(v.Default)}, want)
-	result.code = g.call("fn.first", codes...)
+	result.code = callFunction("first", false, codes...)
 	return result
 }
 
@@ -120,11 +126,13 @@ func (g *generator) withoutDefault(s scope, at string, v model.Value, want strin
 		o = constant(v.Constant)
 	}
 	if d := v.Dictionary; d != nil {
-		s.ctx, g.external = true, true
-		g.dependOn("ctx.dictionary", d.Name)
+		g.external = true
+		g.dependOn(useDictionary, d.Name)
 		at += ".dictionary"
-		create := g.call("dictionary", quote(g.require(at+".name", d.Name)), quote(g.require(at+".from", d.From)), quote(g.require(at+".to", d.To)))
-		o = operand{code: g.hoist("translate", d.Name, create) + "(ctx, " + o.code + ")", label: o.label, notation: plain}
+		g.require(at+".name", d.Name)
+		g.require(at+".from", d.From)
+		g.require(at+".to", d.To)
+		o = operand{code: translate(*d, o.code), label: o.label, notation: plain}
 	}
 	if v.Dictionary != nil || !selects(v.Op) {
 		o = g.withRead(at, o, v.Read)
@@ -160,15 +168,15 @@ func (g *generator) textPart(s scope, at string, o operand) operand {
 	}
 	switch {
 	case hasComma && isPlain:
-		o.code, o.computed = g.call("withComma", o.code, "true"), false
+		o.code, o.computed = withComma(o.code, true), false
 	case hasComma && (s.mark == "comma" || o.notation&fromSource != 0):
-		o.code = g.call("withComma", o.code)
+		o.code = withComma(o.code, false)
 	}
 	return o
 }
 
-// alternatives describes a value that is one of several, and returns their code in one notation.
-func (g *generator) alternatives(at string, options []operand, want string) (result operand, codes []string) {
+// alternatives describes a value that is one of several, and returns them in one notation.
+func (g *generator) alternatives(at string, options []operand, want string) (result operand, codes []expr.Expr) {
 	for _, o := range options {
 		result.label, result.notation = cmp.Or(result.label, o.label), result.notation|o.notation
 		if o.read != "" {
@@ -215,20 +223,20 @@ func widened(typ string) string {
 	return typ
 }
 
-// convert returns the code of an operand in the plain notation of a type.
-func (g *generator) convert(at string, o operand, typ string) string {
-	if !isParsed(typ) || o.code == empty.code {
+// convert returns an operand in the plain notation of a type.
+func (g *generator) convert(at string, o operand, typ string) expr.Expr {
+	if !isParsed(typ) || o.code.Is(empty.code) {
 		return o.code
 	}
 	if o.constant != "" && o.read == "" && isNumber(typ) {
 		g.checkConstant(at, typ, o.constant)
 		return o.code
 	}
-	return g.converter(at, o, model.Field{Type: typ}, columns.Context{}) + "(" + o.code + ")"
+	return g.converter(at, o, model.Field{Type: typ}, columns.Context{}).of(o.code)
 }
 
-// converter declares the function that converts an operand for a field, and returns its name.
-func (g *generator) converter(at string, o operand, f model.Field, c columns.Context) string {
+// converter returns the conversion of an operand for a field.
+func (g *generator) converter(at string, o operand, f model.Field, c columns.Context) converter {
 	before, v := g.errors, model.Value{Read: o.read}
 	if f.Value != nil {
 		v.From, v.Default = strings.TrimPrefix(f.Value.From, rowsPrefix), f.Value.Default
@@ -246,23 +254,14 @@ func (g *generator) converter(at string, o operand, f model.Field, c columns.Con
 		}
 	}
 	if g.errors > before {
-		return "String"
+		return invalidConverter
 	}
 	f.Value, c.Source, c.Plain = &v, g.m.Source, o.notation&fromSource == 0
 	f.Exact = f.Exact || o.padded && cmp.Or(f.Type, "text") == "text"
 	conversion := columns.Convert(f, c)
 	g.noteNotation(o.fields, conversion)
 	g.noteConversion(o, f, c)
-	var options object
-	for _, option := range conversion.Options {
-		options.set(option.Name, literal(option.Value))
-	}
-	label := cmp.Or(o.label, "value")
-	args := []string{quote(label)}
-	if len(options) > 0 {
-		args = append(args, options.String())
-	}
-	return g.hoist("as", label, g.call(conversion.Factory, args...))
+	return newConverter(conversion, cmp.Or(o.label, "value"))
 }
 
 // checkNotation checks a decimal mark or a date pattern.
@@ -278,21 +277,8 @@ func (r *report) checkNotation(at, typ, text string) bool {
 	return true
 }
 
-// expressionTemplate rejects the record for the errors that its values can cause. A retry would repeat them.
-const expressionTemplate = `(%s): %s => {
-  try {
-    return (
-      %s
-    );
-  } catch (error) {
-    const causedByRecord = [TypeError, RangeError, SyntaxError, URIError].some((type) => error instanceof type);
-    throw causedByRecord ? new Invalid(%s + error) : error;
-  }
-}`
-
-// expression returns a call of the user's code. That is a top-level function, because indenting
-// it would change a template literal with several lines.
-func (g *generator) expression(s scope, at, code string) string {
+// expression returns a call of the user's code.
+func (g *generator) expression(s scope, at, code string) expr.Expr {
 	code = strings.TrimSuffix(strings.TrimSpace(textfile.Lines(code)), ";")
 	g.demand.expressions++
 	if !g.limit(at, len(code), maxExpression) {
@@ -302,17 +288,27 @@ func (g *generator) expression(s scope, at, code string) string {
 		g.fail(at, "expression", "reason", err.Error())
 		return empty.code
 	}
-	s.meta, s.opaque = true, true
+	s.opaque = true
 	g.noteExpression(code)
 	g.noteHeaderOfExpression(s, at, code)
 	g.usesRows = g.usesRows || strings.Contains(code, "$rows")
 	g.usesFileName = g.usesFileName || fileNameMeta.MatchString(code)
-	parameters, args := "meta: Data", "meta"
-	if len(s.variables) > 0 {
-		parameters, args = "record: Data, item: Data, meta: Data", "record, "+s.item()+", meta"
+	return g.scriptCall(s, script{at: at, code: code, isPerRun: len(s.variables) == 0})
+}
+
+// scriptCall adds an expression to the module, unless that has it, and returns its call.
+func (g *generator) scriptCall(s scope, called script) expr.Expr {
+	i := slices.Index(g.scripts, called)
+	if i < 0 {
+		i, g.scripts = len(g.scripts), append(g.scripts, called)
 	}
-	g.imports["Invalid"] = true
-	return g.hoist("evaluate", "expression", fmt.Sprintf(expressionTemplate, parameters, g.importType("Data"), code, quote(at+": "))) + "(" + args + ")"
+	record, item, evaluate := expr.Absent, expr.Absent, g.evaluate
+	if !called.isPerRun {
+		record, item = expr.Record, s.item()
+	}
+	return expr.WithMeta(index("evaluate", i), func(run *pipeline.Run, record any, meta *pipeline.Meta, item any) (any, error) {
+		return evaluate(run, i, record, meta, item)
+	}, record, item)
 }
 
 // valuePaths lists the fields of which a value needs a single occurrence.
@@ -330,7 +326,10 @@ func valuePaths(v model.Value) []string {
 }
 
 // readsWholeList reports whether a value is computed from all elements of a list.
-func readsWholeList(v model.Value) bool { return columns.Functions[v.Op].List || v.Each != "" }
+func readsWholeList(v model.Value) bool {
+	f := function.Find(v.Op)
+	return f != nil && f.List || v.Each != ""
+}
 
 // joinedList returns the texts of a join for each element of its list. Like a total, it covers the whole list, even
 // while one of its elements is mapped.
@@ -343,12 +342,12 @@ func (g *generator) joinedList(s scope, at string, v model.Value) operand {
 	s.mark, s.opaque = "", true
 	text := func(s scope, i int) operand {
 		if isBlank(v.Args[i]) && i == 0 {
-			return operand{code: `""`}
+			return operand{code: emptyText}
 		}
 		return g.value(s, index(at+".args", i), v.Args[i], "text")
 	}
 	separator, padded := text(s, 0).code, false
-	// A variable for an element of the list is hidden instead of removed, so that the new one gets another name.
+	// A variable for an element of the list is hidden instead of removed, so that the new one gets another depth.
 	s.variables = slices.Clone(s.variables)
 	for i, enclosing := range s.variables {
 		if hasPrefix(enclosing.path, list) {
@@ -359,18 +358,15 @@ func (g *generator) joinedList(s scope, at string, v model.Value) operand {
 		g.fail(at+".each", "field_per_run", "path", v.Each)
 		return empty
 	}
-	elements := g.repeat(s, loop{list: list}, func(s scope) string {
+	elements := g.repeat(s, loop{list: list}, func(s scope) expr.Expr {
 		var texts []operand
 		for i := 1; i < len(v.Args); i++ {
 			texts = append(texts, text(s, i))
 		}
 		if padded = slices.ContainsFunc(texts, func(o operand) bool { return o.padded }); padded {
-			return array(mapped(texts, g.trimmed))
+			return expr.List(mapped(texts, trimmed)...)
 		}
-		return array(mapped(texts, func(o operand) string { return o.code }))
+		return expr.List(mapped(texts, func(o operand) expr.Expr { return o.code })...)
 	})
-	if padded {
-		return operand{code: g.call("joinList", separator, elements, "true"), typ: "text", padded: true}
-	}
-	return operand{code: g.call("joinList", separator, elements), typ: "text"}
+	return operand{code: joinList(separator, elements, padded), typ: "text", padded: padded}
 }

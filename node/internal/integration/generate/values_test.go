@@ -33,13 +33,13 @@ func TestProblemsOfConditionsAndOutputs(t *testing.T) {
 	}
 }
 
-func codeOf(t *testing.T, text string) string {
+func validResult(t *testing.T, text string) Result {
 	t.Helper()
 	r := Generate(mustParse(t, "name: a\n"+text))
 	if !Valid(r.Problems) {
 		t.Fatalf("%s: %v", text, r.Problems)
 	}
-	return r.Files[integrationFile]
+	return r
 }
 
 // A part of a group that stood for the whole would give wrong values.
@@ -62,9 +62,9 @@ func TestGroupIsStreamedOnlyIfNothingNeedsAllRows(t *testing.T) {
 		"unchanged rows":    {"", other("each: '$rows[]', unchanged: true"), false},
 		"request per row":   {"", other("each: '$rows[]', fields: [{to: a, value: a}]"), false},
 	} {
-		code := codeOf(t, "source: {channel: {}}\nsteps: [{group: {by: a, totals: {name: n, op: count}}}, "+c.step+"]\ntargets: ["+c.targets+"]")
-		if strings.Contains(code, "streamed: true") != c.want {
-			t.Errorf("%s: got\n%s\nwant streaming: %t", name, code, c.want)
+		r := validResult(t, "source: {channel: {}}\nsteps: [{group: {by: a, totals: {name: n, op: count}}}, "+c.step+"]\ntargets: ["+c.targets+"]")
+		if got := mustLoad(t, r).Steps[0].Group.Streamed; got != c.want {
+			t.Errorf("%s: got streaming: %t, want %t", name, got, c.want)
 		}
 	}
 }
@@ -79,12 +79,11 @@ func TestLeadingFiltersOnMetadataApplyEarly(t *testing.T) {
 		"{filter: {field: $meta.line, is: less, value: 3}}":  "",
 		"{group: {by: a}}, {filter: " + sender + "}":         "",
 	} {
-		code := codeOf(t, "source: {channel: {transport: imap, connection: c}, attachments: '*', format: csv}\nsteps: ["+steps+
-			"]\ntargets: {name: t, publish: {broker: topic, topic: t}, fields: [{to: a, value: a}]}")
-		for _, option := range []string{"only", "onlyFiles"} {
-			if strings.Contains(code, option+": ") != (option == want) {
-				t.Errorf("%s: got\n%s\nwant the option %q", steps, code, want)
-			}
+		g := newGenerator(mustParse(t, "source: {channel: {transport: imap, connection: c}, attachments: '*', format: csv}\nsteps: ["+steps+"]"))
+		g.steps()
+		only, onlyFiles := g.earlyFilters()
+		if g.errors > 0 || (only != nil) != (want == "only") || (onlyFiles != nil) != (want == "onlyFiles") {
+			t.Errorf("%s: got only: %t, onlyFiles: %t and %v; want %q", steps, only != nil, onlyFiles != nil, g.problems, want)
 		}
 	}
 }

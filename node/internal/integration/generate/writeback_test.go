@@ -39,9 +39,10 @@ func TestOmitsColumnsCopiedBack(t *testing.T) {
 		text := fmt.Sprintf("{name: x, source: {job: {}, query: {connection: db, sql: %q}}, targets: [{name: mark, connection: %s, "+
 			"sql: {driver: postgres, schema: %q, table: orders, mode: update, key: id}, fields: [{to: id, value: %s}, {to: amount, value: %s}, {to: sent, value: %s}]}]}",
 			c.query, cmp.Or(c.connection, "db"), c.schema, cmp.Or(c.id, "id"), cmp.Or(c.amount, "amount"), cmp.Or(c.sent, "1"))
-		code := Generate(mustParse(t, text)).Files["src/integration.ts"]
-		if !strings.Contains(code, `name: "sent"`) || strings.Contains(code, `name: "amount"`) == c.omitted {
-			t.Errorf("%s: want the column to be omitted: %t, got\n%s", name, c.omitted, code)
+		record := value.Of("id", "1", "parent", "1", "amount", "2", "total", "2", "sent", "0")
+		row := mapRecord(t, mustLoad(t, Generate(mustParse(t, text))), record)
+		if !strings.Contains(row, `"sent":`) || strings.Contains(row, `"amount":`) == c.omitted {
+			t.Errorf("%s: want the column to be omitted: %t, got %s", name, c.omitted, row)
 		}
 	}
 }

@@ -6,8 +6,15 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/columns"
+	"signalbox.internal/node/internal/runtime/pipeline/target/broker"
+	httptarget "signalbox.internal/node/internal/runtime/pipeline/target/http"
+	"signalbox.internal/node/internal/runtime/pipeline/target/soap"
+	"signalbox.internal/node/internal/runtime/pipeline/target/table"
+	"signalbox.internal/node/service"
 )
 
 const drivers = "postgres, mysql, sqlite"
@@ -15,47 +22,42 @@ const drivers = "postgres, mysql, sqlite"
 // columnType matches the types that may appear in CREATE TABLE.
 var columnType = regexp.MustCompile(`^[A-Za-z][\w ]*(\(\d+(, ?\d+)?\))?[\w ]*(\[\])?$`)
 
-func (g *generator) tableWriter(t *target, o object) string {
+func (g *generator) tableWriter(t *target) deferred[pipeline.Writer] {
 	at, q := t.at+".sql", t.SQL
 	t.flat, t.context.Output, t.context.Driver = true, columns.Row, g.requireChoice(at+".driver", q.Driver, drivers)
 	g.onlyWith(t.at+".unchanged", t.Unchanged, "http, soap, file, mail, publish")
 	g.parseFields(t)
-	o.option("driver", q.Driver)
-	o.option("schema", q.Schema)
-	o.option("table", g.require(at+".table", q.Table))
-	o.option("mode", g.requireChoice(at+".mode", q.Mode, "insert, upsert, update, replace, mirror"))
-	o.option("key", q.Key)
-	o.option("create", q.Create)
+	o := &table.Options{Key: nilIfEmpty(q.Key), Create: q.Create}
+	o.TableName = pipeline.TableName{Connection: t.Connection, Driver: q.Driver, Schema: q.Schema, Table: g.require(at+".table", q.Table)}
+	o.Mode = g.requireChoice(at+".mode", q.Mode, "insert, upsert, update, replace, mirror")
+	t.table = o
 	key := g.tableKey(t)
 	g.omitCopiesBack(t)
-	var list []string
 	for _, f := range t.fields {
 		if f.isMapped() {
-			list = append(list, g.column(t, f).String())
+			o.Columns = append(o.Columns, g.column(t, f))
 		}
 	}
-	o.set("columns", array(list))
 	g.onlyWith(at+".on_empty", q.OnEmpty != "" && !t.updatesRows(), "mode: upsert, update")
 	g.choice(at+".on_empty", q.OnEmpty, "retain, erase")
 	g.onlyWith(at+".max_removed", q.MaxRemoved != nil && q.Mode != "mirror", "mode: mirror")
 	switch q.Mode {
 	case "mirror":
-		o.set("mirror", g.mirrorOptions(t, key))
+		o.Mirror = g.mirrorOptions(t, key)
 	case "insert":
 		if s := g.m.Source; (s.Query != nil || s.Request != nil) && g.m.ChangedStep() == nil {
 			g.warn(at+".mode", "insert_per_run")
 		}
 	case "update":
-		if len(list) == len(key) {
+		if len(o.Columns) == len(key) {
 			g.fail(t.at+".fields", "nothing_mapped")
 		}
 	case "replace":
 		g.require(t.at+".each", t.Each)
 		g.replaceByKey(t, key)
 	}
-	g.dependOn("ctx.conn.sql", t.Connection)
-	t.table = o
-	return g.call("toTable", o.String())
+	g.dependOn("sql", t.Connection)
+	return func() pipeline.Writer { return table.New(*o) }
 }
 
 func (g *generator) tableKey(t *target) (key []field) {
@@ -73,27 +75,24 @@ func (g *generator) tableKey(t *target) (key []field) {
 	return key
 }
 
-func (g *generator) column(t *target, f field) (o object) {
+func (g *generator) column(t *target, f field) table.Column {
 	name, driver := f.path[0].Name, t.context.Driver
-	o.option("name", name)
+	c := table.Column{Name: name, Assumed: columns.Assumed(t.SQL, f.Field, name)}
 	if cast := columns.Placeholder(driver, f.Field); cast != "?" {
-		o.option("cast", cast)
+		c.Cast = cast
 	}
-	g.emptyColumn(t, f, &o)
-	assumed := columns.Assumed(t.SQL, f.Field, name)
-	o.option("assumed", assumed)
-	o.option("clock", assumed == "" && f.Value != nil && f.Value.From == "$meta.time")
+	g.emptyColumn(t, f, &c)
+	c.Clock = c.Assumed == "" && f.Value != nil && f.Value.From == "$meta.time"
 	if t.SQL.Create {
 		if f.Declared != "" && !columnType.MatchString(f.Declared) {
 			g.fail(f.at+".declared", "invalid", "reason", "must be a column type such as numeric(10,2)")
 		}
-		o.option("declared", cmp.Or(f.Declared, columns.NewType(driver, f.Field, slices.Contains(t.SQL.Key, name))))
-		o.option("required", f.Required)
+		c.Declared, c.Required = cmp.Or(f.Declared, columns.NewType(driver, f.Field, slices.Contains(t.SQL.Key, name))), f.Required
 	}
-	return o
+	return c
 }
 
-func (g *generator) httpWriter(t *target, o object) string {
+func (g *generator) httpWriter(t *target) deferred[pipeline.Writer] {
 	at, h := t.at+".http", t.HTTP
 	if strings.Contains(h.MediaType, "xml") || strings.Contains(h.MediaType, "urlencoded") {
 		t.context.Output = columns.Text
@@ -116,11 +115,11 @@ func (g *generator) httpWriter(t *target, o object) string {
 		g.requireField(t, at+".path", model.Path{{Name: "params"}, {Name: match[1]}})
 	}
 	g.checkURL(at+".path", h.Path)
-	o.option("method", g.requireChoice(at+".method", strings.ToUpper(h.Method), "POST, PUT, PATCH, DELETE, GET"))
-	o.option("path", h.Path)
-	o.option("mediaType", h.MediaType)
-	g.dependOn("ctx.conn.http", t.Connection)
-	return g.call("toHttp", append(o, g.responseOptions(t)...).String())
+	o := httptarget.Options{Path: h.Path, MediaType: h.MediaType}
+	o.Method = g.requireChoice(at+".method", strings.ToUpper(h.Method), "POST, PUT, PATCH, DELETE, GET")
+	o.TargetOptions = g.responseOptions(t)
+	g.dependOn("http", t.Connection)
+	return func() pipeline.Writer { return httptarget.New(o) }
 }
 
 // unchangedRequest sends the record as the body. Parameters and headers are still mapped.
@@ -136,26 +135,29 @@ func (g *generator) unchangedRequest(t *target) {
 		g.parseFields(&parameters)
 	}
 	t.fields = parameters.fields
-	t.envelope = func(s scope, content string) string {
-		o := object{"json: " + content}
+	t.envelope = func(s scope, content expr.Expr) expr.Expr {
+		var o expr.Fields
 		if g.m.Source.Format == "bytes" {
-			o = object{"blob: " + content}
+			o.Set("blob", content)
+		} else {
+			o.Set("json", content)
 		}
 		for _, name := range []string{"params", "query", "headers"} {
 			if fields := below(t.fields, 0, model.Segment{Name: name}); len(fields) > 0 {
-				o.set(name, g.structure(s, t, fields, 1))
+				o.Set(name, g.structure(s, t, fields, 1))
 			}
 		}
-		return o.String()
+		return o.Object()
 	}
 }
 
-func (g *generator) soapWriter(t *target, o object) string {
+func (g *generator) soapWriter(t *target) deferred[pipeline.Writer] {
 	t.context.Output = columns.Text
 	g.parseDocument(t)
-	o.option("operation", g.require(t.at+".soap.operation", t.SOAP.Operation))
-	g.dependOn("ctx.conn.soap", t.Connection)
-	return g.call("toSoap", append(o, g.responseOptions(t)...).String())
+	o := soap.Options{Operation: g.require(t.at+".soap.operation", t.SOAP.Operation)}
+	o.TargetOptions = g.responseOptions(t)
+	g.dependOn("soap", t.Connection)
+	return func() pipeline.Writer { return soap.New(o) }
 }
 
 // parseDocument is parseFields for a target that cannot receive bytes.
@@ -166,30 +168,41 @@ func (g *generator) parseDocument(t *target) {
 	g.parseFields(t)
 }
 
-func (g *generator) brokerWriter(t *target, o object) string {
+func (g *generator) brokerWriter(t *target) deferred[pipeline.Writer] {
 	at, p := t.at+".publish", t.Publish
 	g.parseDocument(t)
 	g.require(at+".topic", p.Topic+p.Exchange)
 	g.onlyWith(at+".exchange", p.Exchange != "" && p.Broker != "amqp", "broker: amqp")
 	g.onlyWith(at+".key", p.Key != "" && among(p.Broker, "amqp, mqtt"), "broker: topic, kafka")
-	o.option("broker", g.requireChoice(at+".broker", p.Broker, "topic, amqp, kafka, mqtt"))
-	o.option("exchange", p.Exchange)
-	t.envelope = func(s scope, content string) string {
-		message := object{"topic: " + g.text(s, at+".topic", p.Topic)}
+	o := broker.Options{Broker: g.requireChoice(at+".broker", p.Broker, "topic, amqp, kafka, mqtt"), Connection: t.Connection}
+	if p.Exchange != "" {
+		o.Exchange = &p.Exchange
+	}
+	t.envelope = func(s scope, content expr.Expr) expr.Expr {
+		var message expr.Fields
+		message.Set("topic", g.text(s, at+".topic", p.Topic))
 		if p.Key != "" {
-			message.set("key", g.text(s, at+".key", p.Key))
+			message.Set("key", g.text(s, at+".key", p.Key))
 		}
-		message.set("json", content)
-		return message.String()
+		message.Set("json", content)
+		return message.Object()
 	}
 	if among(p.Broker, "amqp, kafka, mqtt") {
-		g.dependOn("ctx.conn."+p.Broker, t.Connection)
+		g.dependOn(p.Broker, t.Connection)
 	} else if !strings.Contains(p.Topic, "{") {
-		g.dependOn("ctx.publish", p.Topic, "null")
+		g.dependOn(service.UseTopic, p.Topic)
 	}
-	return g.call("toBroker", o.String())
+	return func() pipeline.Writer { return broker.New(o) }
 }
 
-func (g *generator) text(s scope, at, template string) string {
-	return g.orElse(s, quote(template), func() string { return g.template(s, at, template, false).code })
+func (g *generator) text(s scope, at, template string) expr.Expr {
+	return g.orElse(s, expr.Constant(template), func() expr.Expr { return g.template(s, at, template, false).code })
+}
+
+// nilIfEmpty is for an option whose empty list would differ from its default.
+func nilIfEmpty[T any](list []T) []T {
+	if len(list) == 0 {
+		return nil
+	}
+	return list
 }

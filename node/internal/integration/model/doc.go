@@ -1,3 +1,3 @@
 // Package model declares the content of integration.yaml: one source, a list of steps and a list of targets.
-// Only the generator and the editor read it; a node runs the code that it generates from it.
+// Package generate validates and compiles it.
 package model

@@ -1,0 +1,127 @@
+package generate
+
+import (
+	"fmt"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/service"
+)
+
+// sdkLevel is a constant of this release's SDK. All generated code names it, so it is deployed only after a
+// completed upgrade, and a node of an earlier release cannot compile it.
+const sdkLevel = "sdkLevel3"
+
+const sdkModule = `"@signalbox/sdk/integration"`
+
+// modelImport matches an import of the model's exports. A default import is that of its text.
+var modelImport = regexp.MustCompile(`(\}|\*(\s*as\s+[\w$]+)?)\s*from\s*["'][./]+/integration\.yaml["']`)
+
+// ImportsModel reports whether the code of a package needs [Result.Module].
+func ImportsModel(files map[string][]byte) bool {
+	for name, content := range files {
+		if among(path.Ext(name), ".ts, .mts, .js, .mjs") && modelImport.Match(content) {
+			return true
+		}
+	}
+	return false
+}
+
+const integrationTemplate = `// The node compiles integration.yaml whenever it loads this package.
+// Model: %s
+%sexport { %s } from "../integration.yaml";
+export { %s } from %s;
+`
+
+// integrationCode returns [IntegrationFile]. Its stamp depends on the description, so that it shows whether the model
+// has changed since.
+func (g *generator) integrationCode(description string) string {
+	return fmt.Sprintf(integrationTemplate, checksum(description), inputComment(g.m.Source), g.exports(), sdkLevel, sdkModule)
+}
+
+func (g *generator) exports() string {
+	return strings.Join(slices.Insert(mapped(g.queues, func(q queue) string { return q.constant }), 0, "integration"), ", ")
+}
+
+// inputComment returns the line with the settings on which the channel depends, or "" if the source fetches its records.
+func inputComment(s model.Source) string {
+	if s.Query != nil || s.Request != nil {
+		return ""
+	}
+	return fmt.Sprintf("// Input: { format: %s, charset: %s, attachments: %s }\n", quote(s.Format), quote(s.Charset), quote(s.Attachments))
+}
+
+// script is an expression of the model.
+type script struct {
+	at, code string
+	isPerRun bool
+}
+
+// expressionTemplate rejects the record for the errors that its values can cause. A retry would repeat them.
+// It is not indented, because that would change a template literal with several lines.
+const expressionTemplate = `(%s, meta: Data): Data => {
+  try {
+    return (
+      %s
+    );
+  } catch (error) {
+    const causedByRecord = [TypeError, RangeError, SyntaxError, URIError].some((type) => error instanceof type);
+    throw causedByRecord ? new Invalid(%s + error) : error;
+  }
+},
+`
+
+func (s script) String() string {
+	parameters := "record: Data, item: Data"
+	if s.isPerRun {
+		parameters = "_record: Data, _item: Data"
+	}
+	return fmt.Sprintf(expressionTemplate, parameters, s.code, quote(s.at+": "))
+}
+
+// moduleCode returns [Result.Module].
+func (g *generator) moduleCode(description string) string {
+	statements := []string{
+		"import { compiled, type Data, Invalid } from " + sdkModule + ";",
+		"const program = compiled(" + quote(description) + ", [\n" + strings.Join(mapped(g.scripts, script.String), "") + "]);",
+		exportWithUses("integration", "program.integration", g.uses),
+	}
+	for i, q := range g.queues {
+		statements = append(statements, exportWithUses(q.constant, fmt.Sprintf("program.queues[%d]!", i), q.uses))
+	}
+	return strings.Join(statements, "\n\n") + "\n"
+}
+
+// exportWithUses adds a function that never runs. Promotion and the flow map find dependencies by its calls.
+func exportWithUses(name, part string, uses []service.Use) string {
+	return fmt.Sprintf("export const %s = Object.assign(%s, { uses: (ctx) => %s });", name, part, array(mapped(uses, useCode)))
+}
+
+// The kinds of [service.Use] that are neither a connection nor a topic.
+const (
+	useDictionary = "dictionary"
+	usePGPKey     = "security"
+)
+
+func useCode(use service.Use) string {
+	name := quote(use.Name)
+	switch use.Kind {
+	case service.UseTopic:
+		return "ctx.publish(" + name + ", null)"
+	case useDictionary:
+		return "ctx.dictionary(" + name + ")"
+	case usePGPKey:
+		return "{ pgp: { encrypt: [" + name + "] } }"
+	}
+	return "ctx.conn." + use.Kind + "(" + name + ")"
+}
+
+// dependOn notes what the current service uses.
+func (g *generator) dependOn(kind, name string) {
+	if use := (service.Use{Kind: kind, Name: name}); name != "" && !slices.Contains(g.uses, use) {
+		g.uses = append(g.uses, use)
+	}
+}
