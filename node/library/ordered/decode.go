@@ -23,7 +23,7 @@ func Decode(data []byte) (any, error) {
 	if !gjson.ValidBytes(data) {
 		return nil, syntaxOf(data)
 	}
-	if count(data) > MaxValues {
+	if Count(data) > MaxValues {
 		return nil, fault.New(fault.Limit, "JSON has more than %d values", MaxValues).With(Of("limit", MaxValues))
 	}
 	d := decoder{data: data}

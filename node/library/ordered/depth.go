@@ -42,8 +42,8 @@ func CheckDepth(data []byte, limit int) error {
 	return nil
 }
 
-// count counts the values of JSON: scalars, arrays and objects.
-func count(data []byte) int {
+// Count counts the values of JSON: scalars, arrays and objects.
+func Count(data []byte) int {
 	n := 1
 	for i := 0; i < len(data); i++ {
 		switch data[i] {

@@ -68,7 +68,7 @@ func (d *Deployer) check(ctx context.Context, snap *odb.Snapshot, src Source, ou
 		out.Errors = invalid[0].Messages
 		return nil
 	}
-	runnable.Hash, runnable.Files = out.Hash, g.Over(src.storedFiles())
+	runnable.Hash, runnable.Files, runnable.Direct = out.Hash, g.Over(src.storedFiles()), g.Direct
 	checked, err := d.modules.engines[src.Engine()].Check(ctx, runnable)
 	if build, ok := errors.AsType[*engine.BuildError](err); ok {
 		out.Errors, out.Services, out.Warnings = build.Messages, checked.Services, checked.Warnings

@@ -13,8 +13,9 @@ type Generator func(files map[string][]byte) Generated
 
 // Generated is code that a package runs instead of its own. It is never stored.
 type Generated struct {
-	Files    map[string][]byte // replace those of the package; nil if it runs its own code
-	Errors   []engine.Message  // reject a new version; a stored one runs its own code
+	Files    map[string][]byte      // replace those of the package; nil if it runs its own code
+	Direct   []engine.DirectService // set if those files need no script
+	Errors   []engine.Message       // reject a new version; a stored one runs its own code
 	Warnings []engine.Message
 	Ordered  string // the service that needs its messages in order, if any; also set if the package runs its own code
 	// Differences warns about definitions that are not as the package describes them. It may be nil.
@@ -71,7 +72,7 @@ func (m *modules) toRun(src Source) (g Generated, deferred bool, err error) {
 	if g.Files == nil || upgraded || src.IsOfThisRelease() {
 		return g, false, err
 	}
-	g.Files, g.Warnings = nil, append(g.Warnings, engine.Message{Text: awaitsUpgradeWarning})
+	g.Files, g.Direct, g.Warnings = nil, nil, append(g.Warnings, engine.Message{Text: awaitsUpgradeWarning})
 	return g, true, nil
 }
 

@@ -39,6 +39,7 @@ type Source struct {
 	Settings json.RawMessage   // a JSON object for ctx.settings; nil for none
 	Stored   bool              // it was accepted before, so files that are not UTF-8 are tolerated
 	Quiet    bool              // its warnings and the output of its top-level code are not logged
+	Direct   []DirectService   // if set, they are served instead of the files, whose tests still run as scripts
 }
 
 // Names returns the sorted names of the files for which keep is true.

@@ -13,7 +13,7 @@ var _ engine.Isolator = (*module)(nil)
 
 // Isolate implements [engine.Isolator]. The instance shares the bytecode, and has its own VMs.
 func (m *module) Isolate() engine.IsolatedModule {
-	private := &module{engine: m.engine, name: m.name, hash: m.hash, settings: m.settings, program: m.program, mapper: m.mapper, uses: m.uses}
+	private := &module{engine: m.engine, name: m.name, hash: m.hash, settings: m.settings, program: m.program, mapper: m.mapper, uses: m.uses, direct: m.direct}
 	private.program.isolated = true
 	for _, s := range m.services {
 		private.services = append(private.services, &deployed{module: private, spec: s.Spec()})

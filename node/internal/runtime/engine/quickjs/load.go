@@ -45,6 +45,9 @@ func (e *Engine) build(ctx context.Context, src Source) (*module, error) {
 	if err != nil {
 		return nil, err
 	}
+	if src.Direct != nil {
+		return e.buildDirect(src)
+	}
 	entries := src.Names(engine.IsScriptEntry)
 	if len(entries) == 0 {
 		return nil, engine.NewBuildError(src.Name, Message{Text: "no source files found: a package needs .ts or .js files in its root or in src"})

@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/service"
 )
 
@@ -25,10 +26,11 @@ type module struct {
 	mapper   *mapper
 	services []service.Service
 	warnings []Message
-	uses     map[string][]foundUse // by service
-	calls    int                   // admitted root calls; guarded by admission.mu
-	booted   atomic.Int64          // size of a VM after its boot; 0 until one has booted
-	stuck    atomic.Int64          // scripts that nothing can stop, nested calls included
+	uses     map[string][]foundUse           // by service
+	direct   map[string]engine.DirectService // by name; set instead of a program
+	calls    int                             // admitted root calls; guarded by admission.mu
+	booted   atomic.Int64                    // size of a VM after its boot; 0 until one has booted
+	stuck    atomic.Int64                    // scripts that nothing can stop, nested calls included
 	pool     pool
 }
 
@@ -90,6 +92,9 @@ func (s *deployed) Handle(ctx context.Context, c *service.Call) ([]byte, error) 
 	}()
 	if ctx.Err() != nil { // running the script now would only cost a machine
 		return nil, t.ended()
+	}
+	if s.module.direct != nil {
+		return t.runDirect()
 	}
 	m, err := s.module.take()
 	if err != nil {

@@ -280,6 +280,9 @@ func (u *uses) reached(start int) []foundUse {
 
 // Uses implements [service.Caller].
 func (m *module) Uses(name string) []service.Use {
+	if s, ok := m.direct[name]; ok {
+		return slices.Clone(s.Uses)
+	}
 	found := m.uses[name]
 	out := make([]service.Use, 0, len(found))
 	for _, f := range found {
