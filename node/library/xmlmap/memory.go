@@ -21,9 +21,14 @@ var treeMemories = sync.Pool{New: func() any {
 
 // release clears the tree and returns its memory to treeMemories.
 func (m *treeMemory) release() {
+	m.reset()
+	treeMemories.Put(m)
+}
+
+// reset clears the tree.
+func (m *treeMemory) reset() {
 	m.nodes.reset()
 	m.kids.reset()
-	treeMemories.Put(m)
 }
 
 // slab allocates many small slices from few large ones.

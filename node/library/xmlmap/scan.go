@@ -10,18 +10,8 @@ import (
 // one copy of the document. It passes every other token to encoding/xml. Its errors have no position.
 func (r *reader) scan(doc []byte) error {
 	s := scanner{reader: r}
-	for rest := string(doc); rest != ""; r.first = false {
-		r.token = doc[len(doc)-len(rest):]
-		var n int
-		var err error
-		if rest[0] == '<' {
-			n, err = s.tag(rest)
-		} else {
-			n, err = s.plainText(rest)
-		}
-		if n == 0 && err == nil {
-			n, err = s.delegate()
-		}
+	for rest := string(doc); rest != ""; {
+		n, err := s.next(doc[len(doc)-len(rest):], rest)
 		if err != nil {
 			return err
 		}
@@ -35,6 +25,21 @@ func (r *reader) scan(doc []byte) error {
 type scanner struct {
 	*reader
 	attrs []xml.Attr // reused for each tag
+}
+
+// next reads any token. rest is a copy of doc.
+func (s *scanner) next(doc []byte, rest string) (n int, err error) {
+	s.token = doc
+	if rest[0] == '<' {
+		n, err = s.tag(rest)
+	} else {
+		n, err = s.plainText(rest)
+	}
+	if n == 0 && err == nil {
+		n, err = s.delegate()
+	}
+	s.first = false
+	return n, err
 }
 
 // delegate reads the current token with encoding/xml.
@@ -59,13 +64,18 @@ func (s *scanner) element(start xml.StartElement, empty bool) error {
 	return s.close(start.End())
 }
 
-// plainText reads text without references that a tag follows.
+// plainText reads text that a tag follows, unless it has other references than the predefined entities.
 func (s *scanner) plainText(rest string) (int, error) {
 	n := strings.IndexByte(rest, '<')
-	if n < 0 || n+1 == len(rest) || !isPlain(rest[:n]) {
+	if n < 0 || n+1 == len(rest) {
 		return 0, nil
 	}
-	text := rest[:n]
+	text, ok := rest[:n], true
+	if !isPlain(text) {
+		if text, ok = withoutEntities(text); !ok {
+			return 0, nil
+		}
+	}
 	if strings.IndexByte(text, '\r') >= 0 {
 		text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")
 	}
@@ -73,6 +83,29 @@ func (s *scanner) plainText(rest string) (int, error) {
 		return n, s.chars([]byte(text))
 	}
 	return n, s.add(nil, text)
+}
+
+var entities = map[string]string{"amp": "&", "lt": "<", "gt": ">", "quot": `"`, "apos": "'"}
+
+// withoutEntities replaces the predefined entities in a text. It reports whether all else is plain.
+func withoutEntities(text string) (_ string, ok bool) {
+	var out strings.Builder
+	out.Grow(len(text))
+	for {
+		plain, reference, found := strings.Cut(text, "&")
+		if out.WriteString(plain); !isPlain(plain) {
+			return "", false
+		}
+		if !found {
+			return out.String(), true
+		}
+		name, after, isClosed := strings.Cut(reference, ";")
+		if !isClosed || entities[name] == "" {
+			return "", false
+		}
+		out.WriteString(entities[name])
+		text = after
+	}
 }
 
 // tag reads a tag whose names are ASCII and whose attributes have the form name="plain text".

@@ -2,6 +2,7 @@ package notation
 
 import (
 	"encoding/json"
+	"iter"
 	"slices"
 	"strings"
 )
@@ -119,6 +120,17 @@ func NewCheck(columns []Column) *Check {
 
 // Done reports whether every column has shown its configured notation, so that no further record matters.
 func (c *Check) Done() bool { return c.open == 0 }
+
+// Unsettled yields the columns that are still examined.
+func (c *Check) Unsettled() iter.Seq[*Column] {
+	return func(yield func(*Column) bool) {
+		for i := range c.columns {
+			if column := &c.columns[i]; !column.isSettled() && !yield(&column.Column) {
+				return
+			}
+		}
+	}
+}
 
 // Record provides the values of one record.
 type Record interface {

@@ -72,7 +72,10 @@ type Options struct {
 	RejectErrors bool   // a row with an error cell such as #N/A is a bad record
 	TempDir      string // for the string table of a large workbook
 
-	Outline *Outline // is filled by the readers of JSON arrays and XML, whose elements then stay text; can be nil
+	Outline *Outline // is filled by the readers of JSON arrays and XML; can be nil
+	// IgnoreXML, if set, selects by their text the XML records that need no value. They are then not validated either. It
+	// gets only records without comments, CDATA sections and processing instructions.
+	IgnoreXML func(raw string) bool
 
 	textRows bool // see [File.UseTextRows]
 }

@@ -19,13 +19,15 @@ import (
 // maxContext bounds the start tags around a record, which are parsed again with each one.
 const maxContext = 16 << 10
 
-// elements reads the repeated elements of an XML document. It only finds their boundaries. Each
-// is then parsed inside its ancestors' tags, so namespaces and mapping rules apply as they do
-// to a whole document.
+// elements reads the repeated elements of an XML document. Each is parsed inside its ancestors'
+// tags, so namespaces and mapping rules apply as they do to a whole document. The decoder reads
+// what is between them, and finds the end of an invalid one.
 type elements struct {
 	window  *window
+	cursor  *cursor
 	decoder *xml.Decoder
 	options library.XMLOptions
+	ignore  func(raw string) bool // see [Options.IgnoreXML]
 	path    []string // local names that end a record's path; empty means the children of the root
 
 	open     []element
@@ -59,7 +61,8 @@ func newXML(r io.Reader, o Options) (*elements, error) {
 		return nil, err
 	}
 	w := newWindow(text, o)
-	e := &elements{window: w, decoder: xml.NewDecoder(w), options: o.XML}
+	e := &elements{window: w, cursor: newCursor(w), options: o.XML, ignore: o.IgnoreXML}
+	e.decoder = xml.NewDecoder(e.cursor)
 	e.options.Unicode, e.options.MaxBytes = true, w.limit+2*maxContext
 	e.decoder.Strict = false // an unknown entity is an error in one record only
 	e.decoder.CharsetReader = func(_ string, in io.Reader) (io.Reader, error) { return in, nil }
@@ -79,6 +82,9 @@ func qualified(n xml.Name) string {
 // Next implements [Reader].
 func (e *elements) Next() (Record, error) {
 	r, err := e.next()
+	if err != nil {
+		e.cursor.forget()
+	}
 	if err != nil && e.html && e.first == "" {
 		return r, errHTML
 	}
@@ -89,7 +95,7 @@ var errHTML = errors.New("the file is an HTML page, such as a login or error pag
 
 func (e *elements) next() (Record, error) {
 	for {
-		e.window.release(e.decoder.InputOffset())
+		e.window.release(e.offset())
 		t, err := e.decoder.RawToken()
 		if err == io.EOF { //nolint:errorlint // a wrapped one comes from the file
 			return Record{}, e.end()
@@ -105,6 +111,9 @@ func (e *elements) next() (Record, error) {
 		}
 	}
 }
+
+// offset returns the end of the last token.
+func (e *elements) offset() int64 { return e.decoder.InputOffset() + e.cursor.hiddenBytes }
 
 func equal(a, b string) bool { return a == b }
 
@@ -127,6 +136,7 @@ func (e *elements) outside(t xml.Token) error {
 			return fmt.Errorf("unexpected closing tag </%.60s>", qualified(t.Name))
 		}
 		e.open = e.open[:len(e.open)-1]
+		e.cursor.forget()
 	case xml.CharData:
 		if len(e.open) == 0 && len(bytes.Trim(t, " \t\r\n")) > 0 {
 			return errors.New("unexpected text outside the root element; check that the file is XML")
@@ -160,6 +170,7 @@ func (e *elements) push(t xml.StartElement) error {
 		}
 	}
 	e.open = append(e.open, element{name: t.Name, tag: tag.String() + ">"})
+	e.cursor.forget()
 	size := 0
 	for _, o := range e.open {
 		size += len(o.tag)
@@ -206,16 +217,46 @@ func (e *elements) record(name xml.Name) (Record, error) {
 	if name.Local != e.first {
 		return Record{}, fmt.Errorf("line %d: the root element contains both <%.60s> and <%.60s>; set file.record to the element that is a record", line, e.first, name.Local)
 	}
+	r := Record{Line: line}
+	tagEnd := e.offset()
+	if e.ignore != nil {
+		r.Raw = e.cursor.ignored(qualified(name), e.ignore)
+	}
+	if r.Raw == "" {
+		r.Value, r.Raw = e.cursor.element(e.open, e.options)
+	}
+	isRead := r.Raw != ""
+	if !isRead || e.offset() == tagEnd { // the decoder still has to end an empty-element tag
+		if err := e.skipContent(name); err != nil {
+			return Record{}, e.failure(err)
+		}
+	}
+	if !isRead {
+		r.Raw = string(e.window.upTo(e.offset()))
+		e.cursor.expect(len(r.Raw))
+	}
+	if len(r.Raw) > e.window.limit {
+		return Record{}, e.failure(errWindowFull)
+	}
+	e.window.releaseRecord(e.offset())
+	if !isRead {
+		r.Value, r.Err = e.parse(r.Raw)
+	}
+	return r, nil
+}
+
+// skipContent reads to the end of the element whose start tag was just read.
+func (e *elements) skipContent(name xml.Name) error {
 	for open := []xml.Name{name}; len(open) > 0; {
 		t, err := e.decoder.RawToken()
 		if err != nil {
-			return Record{}, e.failure(err)
+			return err
 		}
 		switch t := t.(type) {
 		case xml.StartElement:
 			open = append(open, t.Name)
 		case xml.EndElement:
-			// An unclosed element inside the record ends with its parent, and fails the record below.
+			// An unclosed element inside the record ends with its parent, and fails the record when that is parsed.
 			for i, n := range slices.Backward(open[max(0, len(open)-xmlmap.MaxDepth):]) {
 				if n == t.Name {
 					open = open[:max(0, len(open)-xmlmap.MaxDepth)+i]
@@ -224,27 +265,13 @@ func (e *elements) record(name xml.Name) (Record, error) {
 			}
 		}
 	}
-	r := Record{Line: line, Raw: string(e.window.upTo(e.decoder.InputOffset()))}
-	if len(r.Raw) > e.window.limit {
-		return Record{}, e.failure(errWindowFull)
-	}
-	e.window.releaseRecord(e.decoder.InputOffset())
-	if e.window.outline != nil { // it needs no values, and parsing is slow
-		r.Value = r.Raw
-		return r, nil
-	}
-	r.Value, r.Err = e.parse(r.Raw)
-	return r, nil
+	return nil
 }
 
 var position = regexp.MustCompile(`^line \d+, column \d+: `)
 
 func (e *elements) parse(raw string) (any, error) {
-	var doc []byte
-	for _, o := range e.open {
-		doc = append(doc, o.tag...)
-	}
-	doc = append(doc, raw...)
+	doc := []byte(startTags(e.open) + raw)
 	for _, o := range slices.Backward(e.open) {
 		doc = append(doc, "</"+qualified(o.name)+">"...)
 	}
@@ -298,9 +325,9 @@ func (e *elements) failure(err error) error {
 	case err == io.EOF, isSyntax && strings.HasPrefix(syntax.Msg, "unexpected EOF"): //nolint:errorlint // see Next
 		return fmt.Errorf("line %d: the XML document is truncated", e.window.line)
 	case isSyntax && syntax.Msg == "invalid UTF-8":
-		return fmt.Errorf("line %d: %w", syntax.Line, errEncoding)
+		return fmt.Errorf("line %d: %w", syntax.Line+e.cursor.hiddenLines, errEncoding)
 	case isSyntax:
-		return fmt.Errorf("line %d: invalid XML: %s", syntax.Line, syntax.Msg)
+		return fmt.Errorf("line %d: invalid XML: %s", syntax.Line+e.cursor.hiddenLines, syntax.Msg)
 	}
 	return err
 }

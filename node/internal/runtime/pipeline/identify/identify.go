@@ -24,6 +24,7 @@ type Counter struct {
 	seen    digestmap.Map[struct{}] // by content
 	repeats digestmap.Map[uint32]   // of those in seen that have occurred again
 	total   uint32
+	text    TextForm
 	scratch []byte
 }
 
@@ -48,9 +49,7 @@ func (c *Counter) Values(scope string, values []any) ([]string, error) {
 
 // JSON returns the ID of a value as a reader has encoded it, with the digits of its numbers.
 func (c *Counter) JSON(scope, text string) string {
-	var form TextForm
-	c.scratch = form.Append(c.start(scope), text)
-	return string(c.appendID(nil))
+	return c.Form(scope, func(out []byte) []byte { return c.text.Append(out, text) })
 }
 
 // Form returns the ID of a value whose canonical form a function appends.

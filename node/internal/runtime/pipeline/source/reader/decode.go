@@ -27,6 +27,7 @@ var errExpanded = fmt.Errorf("together with the names of its fields, the record 
 type decoder struct {
 	ids     *identify.Counter
 	parser  value.Parser
+	shapes  value.Shapes
 	scratch []byte
 
 	document records.Document
@@ -57,9 +58,13 @@ func (d *decoder) decode(record records.Record) (decoded, error) {
 	switch v := record.Value.(type) {
 	case *records.TextRow:
 		if d.columns != nil && len(v.Fields()) == len(d.columns.Keys()) {
-			return d.row(v.Fields())
+			return d.texts(d.row(v.Fields()))
 		}
 		return d.tree(v.Object())
+	case *ordered.Object:
+		if format := d.document.Format; format == payload.XML || format == payload.Fixed {
+			return d.texts(value.FromOrdered(v, &d.shapes))
+		}
 	case json.RawMessage:
 		return d.json(record, v)
 	case hl7.Message:
@@ -78,22 +83,49 @@ func (d *decoder) decode(record records.Record) (decoded, error) {
 	return d.tree(record.Value)
 }
 
-// row decodes a row of a CSV table without its JSON.
-func (d *decoder) row(fields []string) (decoded, error) {
+func (d *decoder) row(fields []string) *value.Object {
 	values := make([]any, len(fields))
 	for i, field := range fields {
 		values[i] = field
 	}
-	row := decoded{value: d.columns.New(values)}
-	row.id = d.ids.Form("", func(out []byte) []byte {
-		form := identify.AppendForm(out, row.value)
-		row.size = len(form) - len(out) + len(fields) - len(",") // JSON has a colon per field, and no last comma
+	return d.columns.New(values)
+}
+
+// texts decodes a record that has only valid texts, and so needs no JSON for its ID.
+func (d *decoder) texts(record any) (decoded, error) {
+	size := 0
+	id := d.ids.Form("", func(out []byte) []byte {
+		form := identify.AppendForm(out, record)
+		size = len(form) - len(out) + beyondForm(record, 0)
 		return form
 	})
-	if row.size > maxExpanded {
+	if size > maxExpanded {
 		return decoded{}, errExpanded
 	}
-	return row, nil
+	return decoded{value: record, id: id, size: size}, nil
+}
+
+// beyondForm returns by how much the JSON of a value is longer than its canonical form. It has a colon after each key,
+// but no comma after the last member.
+func beyondForm(v any, depth int) (bytes int) {
+	bytes, members := membersOf(v)
+	if len(members) == 0 || depth == maxScanDepth {
+		return 0
+	}
+	for _, member := range members {
+		if _, isText := member.(string); !isText {
+			bytes += beyondForm(member, depth+1)
+		}
+	}
+	return bytes - len(",")
+}
+
+// membersOf returns the values in an object or a list, and the number of their keys.
+func membersOf(v any) (keys int, members []any) {
+	if object := value.AsObject(v); object != nil {
+		return object.Len(), object.Values()
+	}
+	return 0, value.AsList(v)
 }
 
 // tree decodes a value of package ordered.
@@ -152,11 +184,8 @@ func appendCompact(out, text []byte) (_ []byte, members int) {
 
 // countKeys counts the keys of all objects in a value.
 func countKeys(v any) (keys int) {
-	values := value.AsList(v)
-	if object := value.AsObject(v); object != nil {
-		keys, values = object.Len(), object.Values()
-	}
-	for _, member := range values {
+	keys, members := membersOf(v)
+	for _, member := range members {
 		keys += countKeys(member)
 	}
 	return keys

@@ -2,6 +2,7 @@ package reader
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"strings"
 
@@ -30,7 +31,10 @@ func (in *Input) CheckNotation(ctx context.Context, columns []notation.Column) (
 }
 
 func (in *Input) examineFiles(ctx context.Context, columns []notation.Column) (Verdict, error) {
-	file, err := records.Open(ctx, in.source, in.options)
+	var check *notation.Check
+	options := in.options
+	options.IgnoreXML = func(raw string) bool { return isUnmarked(check, raw, hasNoMarkInXML) }
+	file, err := records.Open(ctx, in.source, options)
 	if err != nil {
 		return Verdict{}, err
 	}
@@ -42,7 +46,7 @@ func (in *Input) examineFiles(ctx context.Context, columns []notation.Column) (V
 		if err != nil {
 			return verdict, err
 		}
-		check := notation.NewCheck(columns)
+		check = notation.NewCheck(columns)
 		err = examine(ctx, d, check, &in.settings)
 		if _, unavailable := errors.AsType[*records.ReadError](err); unavailable || ctx.Err() != nil {
 			return verdict, err
@@ -75,6 +79,9 @@ func examine(ctx context.Context, d records.Document, check *notation.Check, set
 			return ctx.Err()
 		}
 		check.CommaSeparated = check.CommaSeparated || isCommaSeparated(record)
+		if _, isJSON := record.Value.(json.RawMessage); isJSON && isUnmarked(check, record.Raw, hasNoMarkInJSON) {
+			continue
+		}
 		current.set(d.Format, record.Value)
 		check.Add(notation.Position{Record: number, Line: record.Line}, &current)
 	}

@@ -84,14 +84,14 @@ func samples(t *testing.T) []sample {
 	}
 }
 
-func newRun(t *testing.T) *pipeline.Run {
+func newRun(t testing.TB) *pipeline.Run {
 	t.Helper()
 	blobs := service.NewBlobs(nil)
 	t.Cleanup(blobs.Close)
 	return &pipeline.Run{Call: pipeline.NewCall(pipeline.Environment{Context: t.Context(), Blobs: blobs})}
 }
 
-func (s sample) open(t *testing.T) *Input {
+func (s sample) open(t testing.TB) *Input {
 	t.Helper()
 	run := newRun(t)
 	blob, err := run.Blobs.Attach(strings.NewReader(s.content), int64(len(s.content)), "", s.name, nil)

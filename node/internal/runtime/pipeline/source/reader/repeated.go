@@ -6,7 +6,8 @@ import (
 	"github.com/tidwall/gjson"
 )
 
-// maxScanDepth limits the levels of JSON that are inspected, because each one scans its content again.
+// maxScanDepth limits the levels of JSON that are inspected, because each one scans its content again. The canonical
+// form of a value has the same limit.
 const maxScanDepth = 16
 
 // CheckKeys fails if parsing some JSON drops a value, because its key is repeated.
