@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
@@ -30,6 +31,14 @@ func (c *Call) Mask(text string) string {
 		return text
 	}
 	return c.inv.masker.Mask(text)
+}
+
+// Rejection returns the [Error.Rejection] of [Call.Failure] without the values of secrets, or nil. c can be nil.
+func (c *Call) Rejection() *base.Rejection {
+	if c == nil || c.failure == nil {
+		return nil
+	}
+	return c.failure.Rejection.Map(c.Mask)
 }
 
 // MaskError returns a copy of e without the values of secrets. Its code and its chain of causes

@@ -188,6 +188,16 @@ export interface IntegrationSettingChange {
   after?: string;
 }
 
+/** Rejection is why an integration has rejected a record, or a queue's receiver a message. */
+export interface Rejection {
+  file?: string;
+  /** in the file, or else the record's position; absent for the message of a queue */
+  line?: number;
+  reason: string;
+  /** a code for the reason */
+  cause?: Cause;
+}
+
 /** StartOIDC starts a sign-in with OpenID Connect. */
 export interface StartOIDC {
   /** name of the identity provider */
@@ -2336,6 +2346,8 @@ export interface MessageAttempt {
   resend?: boolean;
   /** the account that edited the input of this resend */
   corrected_by?: string;
+  /** the parts of the error, if an integration has rejected one record or message */
+  rejection?: Rejection;
 }
 
 /** Discard selects failed messages to resolve without processing them. */
@@ -2447,6 +2459,8 @@ export interface Message {
   history?: MessageAttempt[];
   /** a code for the error, if a connection has caused it; the parameter connection names it */
   diagnosis?: Cause;
+  /** the parts of the error, if an integration has rejected one record or message */
+  rejection?: Rejection;
 }
 
 /** Phase is a part of the time that a message took. */
@@ -2594,6 +2608,8 @@ export interface Span {
   error?: string;
   /** file:line of the failure in the service's source */
   place?: string;
+  /** the parts of the error, if an integration has rejected one record or message */
+  rejection?: Rejection;
 }
 
 /** Resend has messages sent again, each under a new correlation id. */
@@ -2653,6 +2669,8 @@ export interface Resent {
   message?: Message;
   /** the complete original input, if edit was set and the message can be corrected */
   editable?: Content;
+  /** the parts of the error, if an integration has rejected one record or message */
+  rejection?: Rejection;
 }
 
 /** ResentMessages is what became of the messages of one request. */
@@ -6461,6 +6479,8 @@ export interface IntegrationPreviewRejection {
   record: unknown;
   /** expected fields that it lacks */
   missing?: string[];
+  /** a code for the reason */
+  cause?: Cause;
 }
 
 /** Opened is a saved integration. */
@@ -6762,6 +6782,8 @@ export interface IntegrationRun {
   missing?: string[];
   /** why it has removed no rows from its mirrored tables */
   not_removed?: IntegrationNotRemoved;
+  /** the parts of the error, if an integration has rejected one record or message */
+  rejection?: Rejection;
 }
 
 /** Activity describes the runs of one integration on all nodes. */

@@ -11,7 +11,6 @@ import (
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/pgp"
-	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/internal/runtime/state"
 	"signalbox.internal/node/internal/runtime/workflow"
@@ -38,7 +37,7 @@ func TestTablesAreCurrent(t *testing.T) {
 func operationNames(t *testing.T) []string {
 	t.Helper()
 	host, err := service.NewHost(
-		new(ledger.Ledger).Operations(), new(workflow.Runner).Operations(), new(topics.Manager).Operations(), zatoapi.Operations(nil),
+		new(workflow.Runner).Operations(), new(topics.Manager).Operations(), zatoapi.Operations(nil),
 		secrets.Lookup(nil).Operations(), new(outgoing.Manager).Operations(), state.New(state.Config{}).Operations(),
 		pgp.FakeOperations(), fileops.Operations(""),
 	)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
@@ -181,6 +182,8 @@ type Failure struct {
 
 	// Pauses is the channel's pause_after if this dead letter pauses the channel, and otherwise 0.
 	Pauses int `json:"-"`
+
+	Rejection *base.Rejection `json:"-"` // see [service.Error.Rejection]
 }
 
 // Verdict is what became of a delivery.

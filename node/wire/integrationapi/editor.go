@@ -146,6 +146,8 @@ type PreviewRejection struct {
 	Reason  string          `json:"reason"`
 	Record  json.RawMessage `json:"record"`
 	Missing []string        `json:"missing,omitempty" jsonschema:"expected fields that it lacks"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the reason"`
 }
 
 // Opened is a saved integration.

@@ -40,6 +40,8 @@ type Run struct {
 	Missing []string  `json:"missing,omitempty" jsonschema:"expected fields that its input lacked"`
 
 	NotRemoved *NotRemoved `json:"not_removed,omitempty" jsonschema:"why it has removed no rows from its mirrored tables"`
+
+	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected one record or message"`
 }
 
 // Activity describes the runs of one integration on all nodes.

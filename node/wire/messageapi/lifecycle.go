@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 )
 
 // The values of [Message.State].
@@ -41,6 +42,8 @@ type MessageAttempt struct {
 	Resend  bool      `json:"resend,omitempty" jsonschema:"a user resent the message"`
 
 	CorrectedBy string `json:"corrected_by,omitempty" jsonschema:"the account that edited the input of this resend"`
+
+	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected one record or message"`
 }
 
 // Discard selects failed messages to resolve without processing them.

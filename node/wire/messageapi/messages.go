@@ -65,6 +65,8 @@ type Message struct {
 	History    []MessageAttempt `json:"history,omitempty" jsonschema:"attempts, oldest first, if there are several; a long history omits the oldest"`
 
 	Diagnosis *base.Cause `json:"diagnosis,omitempty" jsonschema:"a code for the error, if a connection has caused it; the parameter connection names it"`
+
+	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected one record or message"`
 }
 
 // Phase is a part of the time that a message took.
@@ -176,6 +178,8 @@ type Span struct {
 	Code      string    `json:"code,omitempty"`
 	Error     string    `json:"error,omitempty"`
 	Place     string    `json:"place,omitempty" jsonschema:"file:line of the failure in the service's source"`
+
+	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected one record or message"`
 }
 
 // Resend has messages sent again, each under a new correlation id.
@@ -234,6 +238,8 @@ type Resent struct {
 	Message *Message `json:"message,omitempty" jsonschema:"the original message; only in a dry run"`
 
 	Editable *Content `json:"editable,omitempty" jsonschema:"the complete original input, if edit was set and the message can be corrected"`
+
+	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected one record or message"`
 }
 
 // ResentMessages is what became of the messages of one request.

@@ -1,7 +1,7 @@
 // Explains why a call failed.
 import { Code, type Message, Text } from '../../api/types'
 import { type Key, optionalText, t } from '../../text'
-import { hl7RejectionText, receiverText, rejectionText } from '../integrations/reason'
+import { rejectionText } from '../integrations/reason'
 import { causeText } from '../ui/Cause'
 import { errorSummary, errorText } from '../ui/callError'
 
@@ -30,21 +30,14 @@ function runText({ code = '', error = '' }: Pick<Message, 'code' | 'error'>): st
   return catalog && label && t(catalog.text, { label })
 }
 
-/** Translates the error of a rejected record, or of a message that a queue's receiver has rejected; undefined for others. */
-function recordText({ code, error = '' }: Pick<Message, 'code' | 'error'>): string | undefined {
-  if (!code) return hl7RejectionText(error)
-  if (code === 'receiver_rejected') return receiverText(error)
-  return code === 'record_rejected' ? rejectionText(error) : undefined
-}
-
 /** What is known about a failure. An attempt, a resend's result and a finding have no code. */
-export type Failing = { [Field in 'code' | 'diagnosis' | 'error']?: Message[Field] | undefined }
+export type Failing = { [Field in 'code' | 'diagnosis' | 'error' | 'rejection']?: Message[Field] | undefined }
 
 /** Why a call failed, in the user's language. It is undefined for a text that a service's author wrote. */
-export function failureSummary({ code = '', diagnosis, error = '' }: Failing): string | undefined {
+export function failureSummary({ code = '', diagnosis, error = '', rejection }: Failing): string | undefined {
   const diagnosed = causeText(diagnosis)
   if (diagnosed !== undefined) return [diagnosis?.params?.connection, diagnosed].filter(Boolean).join(': ')
-  return runText({ code, error }) ?? recordText({ code, error }) ?? errorSummary(error, code)
+  return runText({ code, error }) ?? (rejection && rejectionText(rejection)) ?? errorSummary(error, code)
 }
 
 /** Why a message failed, in one line. */

@@ -29,7 +29,9 @@ it.each([[{ sku: 1 }], [{ ...input, other: 1 }], [{ hl7: { segments: [header, { 
 })
 
 it('shows the reason of the receiver', () => {
-  expect(failureSummary({ code: 'receiver_rejected', error: 'lab: the receiver rejected the message with AE: Unknown ward' })).toContain('with AE: Unknown ward.')
-  expect(failureSummary({ error: 'lab: the receiver rejected the message with AE: Unknown ward' })).toContain('with AE: Unknown ward.')
-  expect(failureSummary({ code: 'receiver_rejected', error: 'crm: status 422' })).toBe('The receiver rejected the message.')
+  const error = 'lab: the receiver rejected the message with AE: Unknown ward'
+  const rejection = { reason: error, cause: { code: 'hl7_rejected', params: { code: 'AE', text: 'Unknown ward' } } }
+  expect(failureSummary({ code: 'receiver_rejected', error, rejection })).toContain('with AE: Unknown ward.')
+  expect(failureSummary({ error, rejection })).toContain('with AE: Unknown ward.')
+  expect(failureSummary({ code: 'receiver_rejected', error: 'crm: status 422', rejection: { reason: 'crm: status 422', cause: { code: 'unknown' } } })).toBe('The receiver rejected the message.')
 })

@@ -82,22 +82,22 @@ test.each([
 
 test.each([
   ['node/internal/integration/integrationadmin/save.go', 'channel a: this change leaves 2 waiting messages', ' at its previous source', '', 'source of a,'],
-  ['node/sdk/typescript/src/integration/hl7patch.ts', 'NK1-2', ': the message has no such segment; to change it only where it occurs, use ', 'NK1[].NK1-2', 'use NK1[].NK1-2 in the integration'],
-  ['node/sdk/typescript/src/integration/hl7patch.ts', 'OBX-5: the message has 2 OBX segments; change OBX[].OBX-5', ' for all of them, or name one, such as ', 'OBX[1]', 'The message has 2 OBX segments'],
-  [
-    'node/sdk/typescript/src/integration/resend.ts', 'a.csv, line 2, targets.contact: ', 'nothing was sent, because this changes or removes data that was already delivered to ',
-    'account and must be corrected there; to continue, choose in the correction form or add "$targets": {"account":"CHOICE"} to the record', 'delivered to “account”',
-  ],
   [stranded, 'nothing was changed: channel a: this change would orphan 1 waiting message; ', 'wait until its backlog is delivered, or abandon it with signalbox delete channel ', 'a', 'of a (1) without a consumer'],
   [stranded, 'channel a: this change would orphan 2 waiting messages; wait until it is empty', '; if the target was renamed, set queue_name: ', 'lab on it', 'queue_name to lab.'],
   [stranded, 'pubsub erp: this change would orphan 4 waiting messages; ', 'wait until the client has read its subscription to ', 'orders, or delete the messages', 'has read orders, or purge'],
   ['node/internal/runtime/pipeline/ledger/intent.go', 'db: the commit of lines 2 to 4 of b.csv (rows: 3', ') was not confirmed; check whether ', 'big has them', 'The commit of lines 2 to 4 of b.csv'],
-  ['node/sdk/typescript/src/integration/outdated.ts', '2 records were held back, because later input has written their keys', '; discard the message to retain the newer values', '', '2 records were held back'],
   ['node/internal/traffic/failures/outdated.go', 'later input has written the key of 2', ' of its records, so this resend can have overwritten newer values', '', 'had written: 2.'],
   ['node/internal/traffic/failures/outdated.go', '', 'later input has written records; a resend can overwrite newer values', '', 'Later input'],
 ])('%s: %s%s is translated', (file, before, text, after, shown) => {
   expect(readFileSync(`../${file}`, 'utf8')).toContain(text)
   expect(phraseText(before + text + after)).toContain(shown)
+})
+
+test.each([
+  ['a.csv, line 2, targets.contact: nothing was sent, because this changes or removes data that was already delivered to account and must be corrected there; to continue, choose in the correction form or add "$targets": {"account":"CHOICE"} to the record', 'delivered to “account”'],
+  ['2 records were held back, because later input has written their keys; discard the message to retain the newer values', '2 records were held back'],
+])('%s is translated', (text, shown) => {
+  expect(phraseText(text)).toContain(shown)
 })
 
 test('the users of a definition are labeled', () => {

@@ -43,8 +43,6 @@ const phrases: readonly (readonly [RegExp, Key])[] = [
   [/^nothing was delivered, because the ODB was slow and the sender has given up; .+$/, 'phrase.request.yielded'],
   [/^later input has written the key of (?<count>\d+) of its records, so this resend can have overwritten newer values$/, 'phrase.overwritten'],
   [/^later input may have written the key of (?<count>\d+) of its records, so this resend can have overwritten newer values$/, 'phrase.overwritten.possible'],
-  [/^(?<path>\S+): the message has (?<count>\d+) (?<name>\w+) segments; change (?<each>\S+) for all of them, or name one, such as \S+$/, 'phrase.hl7.repeated'],
-  [/^(?<path>\S+): the message has no such segment; to change it only where it occurs, use (?<each>\S+)$/, 'phrase.hl7.missing'],
   [/^(?:.*: )?nothing was sent, because this changes or removes data that was already delivered to (?<names>.+?) and must be corrected there; to continue, choose in the correction form .+$/, 'phrase.resend.contradicts'],
   [/^later input has written records; a resend can overwrite newer values$/, 'phrase.resend.newer'],
   [/^it predates the restore, and may have been delivered after the backup$/, 'phrase.resend.restored'],

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/deploy"
@@ -95,8 +96,14 @@ func (e Editor) run(ctx context.Context, m model.Model, s integrationapi.Sample)
 		return nil, errors.New(result.Error)
 	}
 	var data integrationapi.PreviewData
-	if err := json.Unmarshal([]byte(result.Output), &data); err != nil {
+	var causes struct{ Rejected []*base.Cause } // each rejection has its code and parameters beside its reason
+	if err := cmp.Or(json.Unmarshal([]byte(result.Output), &data), json.Unmarshal([]byte(result.Output), &causes)); err != nil {
 		return nil, fmt.Errorf("read the result of the preview: %w", err)
+	}
+	for i, cause := range causes.Rejected {
+		if cause != nil && cause.Code != "" {
+			data.Rejected[i].Cause = cause
+		}
 	}
 	return &data, nil
 }

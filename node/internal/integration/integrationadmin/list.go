@@ -82,7 +82,7 @@ func (h Handlers) summarizeIntegrations(c *endpoint.Call, snap *odb.Snapshot, al
 		s.Failed = max(unresolved[s.Service]-s.Unresolved, 0)
 		if len(activity.Runs) > 0 {
 			last := activity.Runs[0]
-			last.Error, last.Invalid, s.Last = "", nil, &last // they can quote data
+			last.Error, last.Invalid, last.Rejection, s.Last = "", nil, nil, &last // they can quote data
 		}
 		if slices.ContainsFunc(activity.Runs, isRunning) {
 			s.Waiting = inventory.WaitOf(in.Connections(), connections())

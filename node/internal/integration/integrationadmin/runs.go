@@ -14,7 +14,7 @@ func (h Handlers) listIntegrationRuns(c *endpoint.Call, in wire.Name) (integrati
 	activity.Runs = append([]integrationapi.Run{}, activity.Runs...)
 	for i, r := range activity.Runs {
 		if r.Error != "" && !c.SeesServiceErrors() {
-			activity.Runs[i].Error, activity.Runs[i].Invalid = health.Withheld, nil
+			activity.Runs[i].Error, activity.Runs[i].Invalid, activity.Runs[i].Rejection = health.Withheld, nil, nil
 		}
 	}
 	return activity, err

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/platform/instant"
-	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/wire/todoapi"
@@ -92,7 +91,7 @@ func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, c
 			own.Service = cmp.Or(d.Service, own.Service)
 		}
 		if last == own && (!own.Restored || d.At.Before(restoredAt)) {
-			own.Records = append(own.Records, todoapi.TodoRecord{ID: messagelog.LetterID(d), File: record.File, Line: record.Line, Reason: record.Reason, Cause: ledger.CauseOf(record.Reason), Held: record.Held})
+			own.Records = append(own.Records, todoapi.TodoRecord{ID: messagelog.LetterID(d), File: record.File, Line: record.Line, Reason: record.Reason, Cause: record.KnownCause(), Held: record.Held})
 		}
 		last.Count++
 		last.Since = instant.Earliest(last.Since, d.At)

@@ -7,7 +7,9 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/service"
 )
@@ -97,6 +99,11 @@ func (c *Call) Failing(err error) error {
 		return err
 	}
 	return &service.Error{Code: service.CodeOutgoing, Status: http.StatusUnprocessableEntity, Message: c.Sentence(err)}
+}
+
+// RejectionOf returns a problem as the [service.Error.Rejection] of its call. file can be empty.
+func RejectionOf(p *store.Problem, file string) *base.Rejection {
+	return &base.Rejection{File: file, Line: p.Line, Reason: p.Reason, Cause: &base.Cause{Code: p.Code, Params: p.Params}}
 }
 
 // CheckNoBlob rejects a value whose JSON would have a blob's handle instead of its bytes.

@@ -11,6 +11,7 @@ import (
 	"fmt"
 	"time"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -70,6 +71,9 @@ type Letter struct {
 	Resends []Resend `json:"resends,omitempty"` // the latest ones
 
 	Record *Record `json:"record,omitempty"` // nil for a whole message
+
+	// Rejection has the parts of Error if the receiver of a queue has rejected the message; see also [Letter.RejectionOf].
+	Rejection *base.Rejection `json:"rejection,omitempty"`
 }
 
 // Repeatable reports whether the message came from a sender that may also send it again.

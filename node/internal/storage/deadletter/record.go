@@ -8,10 +8,14 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 )
 
-const recordOwnerPrefix = "records-"
+const (
+	recordOwnerPrefix    = "records-"
+	codeReceiverRejected = "receiver_rejected"
+)
 
 // Record describes a dead letter that holds one rejected record of an integration, as JSON.
 type Record struct {
@@ -33,6 +37,8 @@ type Record struct {
 	Replayed time.Time `json:"replayed,omitzero"`
 	// Origin distinguishes equal records of different runs that are not the same record.
 	Origin string `json:"origin,omitempty"`
+	// Cause has the code and the parameters of Reason. An earlier release does not set it; use [Record.KnownCause].
+	Cause *base.Cause `json:"cause,omitempty"`
 	// Held is set if its last resend was held back as outdated.
 	Held bool `json:"held,omitempty"`
 }
@@ -47,6 +53,33 @@ func (r *Record) String() string {
 		return fmt.Sprintf("record %d, %s: %s", r.Line, stage, r.Reason)
 	}
 	return fmt.Sprintf("%s, line %d, %s: %s", r.File, r.Line, stage, r.Reason)
+}
+
+// KnownCause returns the cause of the reason, or nil.
+func (r *Record) KnownCause() *base.Cause {
+	if r.Cause != nil {
+		return r.Cause
+	}
+	return formerCauseOf(r.Reason)
+}
+
+// RejectionOf returns the parts of the error of a rejected record or of a queue's rejected message, and otherwise nil.
+func (l Letter) RejectionOf() *base.Rejection {
+	switch r := l.Record; {
+	case r != nil:
+		return &base.Rejection{File: r.File, Line: r.Line, Reason: r.Reason, Cause: r.KnownCause()}
+	case l.Rejection == nil && l.Code == codeReceiverRejected:
+		return &base.Rejection{Reason: l.Error, Cause: formerCauseOf(l.Error)}
+	}
+	return l.Rejection
+}
+
+func (l Letter) withoutCause() Letter {
+	if l.Rejection = nil; l.Record != nil {
+		record := *l.Record
+		record.Cause, l.Record = nil, &record
+	}
+	return l
 }
 
 // RecordOwner returns the [Letter.ChannelID] of an integration's rejected records. It is no channel's ID, so

@@ -91,6 +91,7 @@ func (s *Store) Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d 
 		Service: failure.Service, Version: failure.Version, Node: failure.Node, CID: failure.CID, Attempts: failure.Attempts, Status: failure.Status, Code: failure.Code,
 		Error: failure.Error, Location: failure.Place, Outgoing: failure.Outgoing, Type: d.Type, Size: int64(len(d.Body)),
 		HasBody: d.Stream == nil && (len(d.Body) > 0 || !hasPermanentError(d)), Pauses: failure.Pauses, Keys: failure.Keys, ResponseLost: failure.ResponseLost,
+		Rejection: failure.Rejection,
 	}
 	l.Delivered = s.unsaved.get(l.Key) // which a crash could still lose
 	_, err := s.write(ctx, &l, d)
@@ -145,6 +146,9 @@ func (s *Store) writeMainRow(ctx context.Context, l Letter, firstPart []byte) er
 	for err == nil && len(summary) > maxKeyedSummary && len(l.Keys) > 0 {
 		l.Keys = l.Keys[:len(l.Keys)*3/4]
 		summary, err = json.Marshal(l)
+	}
+	if err == nil && len(summary) > maxKeyedSummary { // Error also has the reason
+		summary, err = json.Marshal(l.withoutCause())
 	}
 	if err != nil {
 		return fmt.Errorf("encode the dead letter: %w", err)

@@ -84,7 +84,8 @@ func attemptOf(m messageapi.Message) attempt {
 	if m.Outcome != outcomes[outcomeDone] {
 		a.Cause = groupIDOfMessage(m).String()
 	}
-	a.Error = textlimit.Bytes(a.Error, maxAttemptErrorBytes)
+	shorten := func(text string) string { return textlimit.Bytes(text, maxAttemptErrorBytes) }
+	a.Error, a.Rejection = shorten(a.Error), m.Rejection.Map(shorten)
 	return a
 }
 

@@ -97,6 +97,8 @@ type summary struct {
 
 	Request service.Identity `json:"rq,omitzero"` // for a resend; see [record.captureIdentity]
 
+	Rejection *base.Rejection `json:"rj,omitempty"` // the parts of Error
+
 	Correction storedCorrection `json:"co,omitzero"`
 }
 
@@ -142,7 +144,9 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 		In: max(e.In, int64(len(e.Input))), Out: max(e.Out, int64(len(e.Output))), InType: truncate(e.InputType), OutType: truncate(e.OutputType),
 		Resent: e.Resent, Trace: hex.EncodeToString(e.Span[:]), Identity: e.Identity, Retrying: e.Retrying, DeadLetterKey: e.DeadLetter,
 	}
-	if call, ok := e.Call.(*service.Call); ok && call.Job != nil && e.Identity == "" {
+	call, ok := e.Call.(*service.Call)
+	r.summary.Rejection = call.Rejection().Map(truncate)
+	if ok && call.Job != nil && e.Identity == "" {
 		r.summary.Identity = jobRunKeyPrefix + call.Job.Run
 	}
 	if e.Caller != [8]byte{} {
@@ -206,6 +210,9 @@ func truncate(s string) string { return strings.Clone(textlimit.Bytes(s, maxText
 // size estimates the memory that a record uses, in bytes.
 func (r *record) size() int64 {
 	n := 600 + len(r.input) + len(r.output) + len(r.context) + len(r.summary.Error) + len(r.summary.Path)
+	if r.summary.Rejection != nil {
+		n += 2 * len(r.summary.Rejection.Reason) // its parameters are parts of that
+	}
 	if c := r.correction; c != nil {
 		n += len(c.Original) + len(c.Edited)
 	}
@@ -227,7 +234,7 @@ func (r *record) toAPI(node, tag string) messageapi.Message {
 		Source: s.Source, Attempt: s.Attempt, Outcome: outcomes[r.outcome], Status: s.Status, TookMS: millis(s.Took), Slow: r.slow, Code: s.Code, Error: s.Error, Place: s.Location,
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
 		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.DeadLetterKey, DroppedKeys: s.DroppedKeys, Batch: r.batch,
-		CorrectedBy: s.Correction.By, Records: s.Records, Request: s.Request.ID, Diagnosis: s.diagnosis(),
+		CorrectedBy: s.Correction.By, Records: s.Records, Request: s.Request.ID, Diagnosis: s.diagnosis(), Rejection: s.Rejection,
 	}
 	m.Identity = cmp.Or(r.identity(), m.ID)
 	m.Workflow, m.Run = s.workflowRun()
@@ -284,7 +291,7 @@ func (r *record) spans(node, tag string) []messageapi.Span {
 	}
 	out := []messageapi.Span{{
 		ID: s.Trace, Parent: s.Caller, Message: id, Node: node, Kind: "message", Name: name, Start: r.at.UTC(), TookMS: millis(s.Took),
-		Code: s.Code, Error: s.Error, Place: s.Location,
+		Code: s.Code, Error: s.Error, Place: s.Location, Rejection: s.Rejection,
 	}}
 	for i, e := range s.Spans {
 		out = append(out, messageapi.Span{

@@ -86,6 +86,9 @@ func withTrace(failure connector.Failure, e *trace.Exchange) connector.Failure {
 	if e.Fault.Code == failure.Code && e.Fault.Message != "" {
 		failure.Error = e.Fault.Message // includes the cause, which operators may see but senders may not
 	}
+	if call, ok := e.Call.(*service.Call); ok && e.Fault.Code == failure.Code {
+		failure.Rejection = call.Rejection()
+	}
 	failure.Keys, _ = e.MessageKeys()
 	spans, _ := e.Spans()
 	for _, span := range spans {

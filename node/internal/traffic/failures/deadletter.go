@@ -173,7 +173,7 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 func noteFailedResend(c *deadletter.Claim, r *resend, out messageapi.Resent) {
 	if c.Record == nil {
 		c.Attempts, c.Status, c.Error, c.Code, c.Location = c.Attempts+1, out.Status, out.Error, r.callErr.Code, r.callErr.Place
-		c.ResponseLost = cmp.Or(r.responseLost, c.ResponseLost)
+		c.ResponseLost, c.Rejection = cmp.Or(r.responseLost, c.ResponseLost), out.Rejection
 		return
 	}
 	// It remains a rejected record, whatever has failed now.
@@ -196,7 +196,7 @@ func (f *Manager) checkLetter(ctx context.Context, l deadletter.Letter, req acti
 
 // saveResend adds result to the recent resends of a claimed dead letter, and saves that.
 func saveResend(ctx context.Context, c *deadletter.Claim, key string, result messageapi.Resent) error {
-	result.Error = fmt.Sprintf("%.150s", result.Error)
+	result.Error, result.Rejection = fmt.Sprintf("%.150s", result.Error), nil
 	c.Resends = append(slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == key }), deadletter.Resend{Key: key, Result: result})
 	c.Resends = c.Resends[max(0, len(c.Resends)-maxResendKeys):]
 	return c.Save(ctx)

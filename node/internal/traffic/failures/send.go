@@ -185,6 +185,7 @@ func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, request
 // if the service returned no error.
 func setResendResult(out *messageapi.Resent, c *service.Call, err error) {
 	out.Service, out.Outcome, out.Error, out.Status = c.Service, messageapi.OutcomeDone, "", cmp.Or(c.Reply.Status, http.StatusOK)
+	out.Rejection = c.Rejection()
 	switch {
 	case err != nil:
 		f := service.AsError(err).Fault()

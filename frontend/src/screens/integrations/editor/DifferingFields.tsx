@@ -1,5 +1,4 @@
 import { Button } from '@mantine/core'
-import { causeOf } from '../../../shared/integrations/reason'
 import { t } from '../../../text'
 import { useEditing } from './context'
 import { put } from './draft'
@@ -10,7 +9,7 @@ import { pathLabel } from './paths'
 export function DifferingFields() {
   const { draft: { model: { source, steps = [] }, preview, synced, version }, edit } = useEditing()
   const group = steps.findIndex((step) => step.group)
-  const causes = (preview?.data?.rejected ?? []).map(({ reason }) => causeOf(reason))
+  const causes = (preview?.data?.rejected ?? []).map(({ cause }) => cause)
   const names = new Set(causes.map((cause) => (cause?.code === 'group_differs' ? cause.params?.field : undefined)))
   const computed = steps.slice(0, group).flatMap(({ name, compute, each }) => (compute && !each ? [`$${name}`] : []))
   const paths = [...(source.fields ?? []).map((one) => one.path), ...computed].filter((path) => names.has(pathLabel(path)))

@@ -172,7 +172,7 @@ func (l *Ledger) publish(a *attempt, state, failure string) {
 	counted := a.published.Counts
 	a.published = integrationapi.Run{
 		ID: a.ID, State: state, CID: a.origin.CID, Node: l.cfg.Node, File: a.file, Started: a.Started.UTC(), Updated: l.cfg.Now().UTC(),
-		Counts: a.Counts, Error: failure, Invalid: a.invalid, Missing: a.missing, NotRemoved: a.notRemoved,
+		Counts: a.Counts, Error: failure, Invalid: a.invalid, Rejection: a.rejection, Missing: a.missing, NotRemoved: a.notRemoved,
 	}
 	l.updatesOf(a.generation).add(update{
 		listedRun: listedRun{Run: a.published}, counted: counted, version: a.origin.Version, input: a.deliveredInput(state), replayOf: a.replayOf(),

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/runtime/outcomes"
 	"signalbox.internal/node/internal/runtime/pipeline/memory"
@@ -31,13 +32,14 @@ type attempt struct {
 	direct    bool              // no source or scheduler will repeat the call
 	claim     *deadletter.Claim // of the rejected record that is its input, if any
 
-	earlier map[string][]uint64 // the sorted marks of earlier attempts, by scope
-	met     map[uint64]bool     // the rejections that its input contains
-	missing []string
-	invalid []string // see [integrations.Run.Invalid]
-	passed  int      // see [attempt.pass]
-	indexed bool     // it has reported business keys
-	ended   bool
+	earlier   map[string][]uint64 // the sorted marks of earlier attempts, by scope
+	met       map[uint64]bool     // the rejections that its input contains
+	missing   []string
+	invalid   []string        // see [integrationapi.Run.Invalid]
+	rejection *base.Rejection // see [integrationapi.Run.Rejection]
+	passed    int             // see [attempt.pass]
+	indexed   bool            // it has reported business keys
+	ended     bool
 
 	canceled <-chan struct{} // of its call, as of the last commit
 

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/runtime/pipeline/store"
+	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb/textlimit"
@@ -216,6 +217,9 @@ func (l *Ledger) fail(ctx context.Context, a *attempt, e *store.End) {
 		l.noteChange(a, e.Missing, a.ID, l.sampleOf(a, e.Records))
 	}
 	a.invalid = l.citeInvalid(a, e.Records)
+	if len(e.Records) == 1 && strings.HasSuffix(e.Error, e.Records[0].Reason) { // the error states nothing else
+		a.rejection = deadletter.Letter{Record: l.describe(a, e.Records[0])}.RejectionOf()
+	}
 	l.publish(a, integrationapi.RunFailed, l.visibleReason(e.Error))
 }
 

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
@@ -37,6 +38,7 @@ type rig struct {
 	now     time.Time
 	down    bool
 	writes  atomic.Int64
+	secrets redact.Values
 	handle  func(context.Context, *service.Call) error
 }
 
@@ -72,7 +74,7 @@ func newRig(t *testing.T) *rig {
 // restart loses everything that is not in the ODB.
 func (r *rig) restart() {
 	log := slog.New(slog.DiscardHandler)
-	messages := messagelog.New(messagelog.Config{Dir: r.t.TempDir(), Log: log, Now: time.Now})
+	messages := messagelog.New(messagelog.Config{Dir: r.t.TempDir(), Log: log, Now: time.Now, Secrets: &r.secrets})
 	r.ledger = New(Config{
 		Node: "a", Cursors: r, Leases: r.DB, Letters: deadletter.New(deadletter.Config{Letters: r.DB, Leases: r.DB}), Log: log,
 		FailedFiles: func(context.Context) func(string, string) bool { return func(string, string) bool { return true } },

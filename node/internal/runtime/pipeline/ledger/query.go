@@ -121,7 +121,7 @@ func recordOf(d deadletter.Letter) integrationapi.RejectedRecord {
 	r := d.Record
 	out := integrationapi.RejectedRecord{
 		ID: messagelog.LetterID(d), Run: r.Run, At: d.At.UTC(), File: r.File, Line: r.Line, Count: r.Count, Stage: r.Stage, Reason: r.Reason,
-		Missing: r.Missing, Delivered: r.Delivered, Held: r.Held, Keys: map[string][]string{}, Cause: CauseOf(r.Reason),
+		Missing: r.Missing, Delivered: r.Delivered, Held: r.Held, Keys: map[string][]string{}, Cause: r.KnownCause(),
 	}
 	for _, k := range d.Keys {
 		out.Keys[k.Name] = append(out.Keys[k.Name], k.Value)

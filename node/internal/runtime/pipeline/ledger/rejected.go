@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
@@ -26,7 +27,8 @@ const MaxRejected = 10_000
 
 const (
 	codeRejected   = "record_rejected"
-	letterScope    = "\x00letters" // marks the stored rejections
+	causeAbsent    = "record_absent" // with the parameter reason; see absentNote
+	letterScope    = "\x00letters"   // marks the stored rejections
 	stateField     = "state"
 	maxReason      = 1000 // in bytes
 	maxRecordBytes = 16 << 20
@@ -102,6 +104,7 @@ func (l *Ledger) describe(a *attempt, r store.Rejection) *deadletter.Record {
 		Integration: a.integration, ChannelID: a.channelID, Run: a.ID, ID: r.ID, Count: int64(max(r.Count, 1)),
 		File: textlimit.Bytes(cmp.Or(validText(r.File), a.file), 300), Line: r.Line, Stage: r.Stage, Missing: limitNames(r.Missing),
 		Delivered: slices.Clone(r.Delivered), Reason: l.visibleReason(r.Reason), Read: a.read, Replayed: a.replayedThrough(), Origin: r.Origin,
+		Cause: base.CauseWith(r.Code, r.Params, l.visibleReason),
 	}
 }
 
@@ -181,9 +184,9 @@ func (l *Ledger) rejectAgain(ctx context.Context, a *attempt, r store.Rejection)
 	}
 	next, record := l.describe(a, r), a.claim.Record
 	if next.Stage == "source" && strings.HasSuffix(r.Reason, "$unparsed") { // only the first reason says what is wrong
-		next.Reason = record.Reason
+		next.Reason, next.Cause = record.Reason, record.Cause
 	}
-	record.Stage, record.Reason, record.Missing, record.Delivered = next.Stage, next.Reason, next.Missing, next.Delivered
+	record.Stage, record.Reason, record.Cause, record.Missing, record.Delivered = next.Stage, next.Reason, next.Cause, next.Missing, next.Delivered
 	a.claim.Error = record.String()
 	if message.Meta, err = metaOf(r.State); err != nil {
 		return err
@@ -220,7 +223,8 @@ func (l *Ledger) annotateAbsent(ctx context.Context, a *attempt) {
 			continue
 		}
 		if c.Record != nil {
-			c.Record.Reason = strings.TrimSuffix(c.Record.Reason, absentNote) + absentNote
+			reason := strings.TrimSuffix(c.Record.Reason, absentNote)
+			c.Record.Reason, c.Record.Cause = reason+absentNote, base.NewCause(causeAbsent, "reason", reason)
 			c.Error = c.Record.String()
 			_ = c.Save(ctx) // the record is valid without the note
 		}

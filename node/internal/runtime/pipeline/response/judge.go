@@ -27,7 +27,7 @@ const reportsFailure = "the response reports a failure"
 
 var (
 	responseError      = reject.Reason{Code: "response_error", Text: "{connection}: " + reportsFailure + ": {value}"}
-	requestRejected    = reject.Reason{Code: "request_rejected", Text: "{connection}: {reason}"}
+	requestRejected    = reject.Reason{Code: "record_not_accepted", Text: "{connection}: {reason}"}
 	requestUnconfirmed = reject.Reason{Code: "request_unconfirmed", Text: "{connection}: {reason}", Kind: reject.Unconfirmed}
 )
 

@@ -11,7 +11,7 @@ import (
 const columnAdvice = "; its columns are {columns}; correct the input, or edit the integration{advice}"
 
 var (
-	noColumn     = reject.Reason{Code: "column_missing", Kind: reject.ShapeChanged, Text: "the input has no column {missing}" + columnAdvice}
+	noColumn     = reject.Reason{Code: "input_column_missing", Kind: reject.ShapeChanged, Text: "the input has no column {missing}" + columnAdvice}
 	noFileColumn = reject.Reason{
 		Code: "file_column_missing", Kind: reject.ShapeChanged,
 		Text: "the file {file} has no column {missing}, so this attempt wrote nothing" + columnAdvice,

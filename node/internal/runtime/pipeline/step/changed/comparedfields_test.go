@@ -2,7 +2,12 @@ package changed
 
 import (
 	"bytes"
+	"encoding/hex"
+	"os"
+	"strings"
 	"testing"
+
+	"github.com/tidwall/gjson"
 
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
@@ -48,6 +53,20 @@ func TestComparedFields(t *testing.T) {
 		out := digestOf(t, `[["k"],`+c.fields+`]`, `[["k",`+c.a+`],["k",`+c.b+`]]`)
 		if equal := bytes.Equal(out.Digests[:2*digestSize], out.Digests[2*digestSize:]); equal != c.equal {
 			t.Errorf("%s: equal is %t; want %t", name, equal, c.equal)
+		}
+	}
+}
+
+// The fixture has digests as release 8f45da4 has stored them. A different one would deliver its record again.
+func TestStoredDigestsStillMatch(t *testing.T) {
+	fixture, err := os.ReadFile("testdata/digests.jsonl")
+	if err != nil || len(fixture) == 0 {
+		t.Fatalf("cannot read the fixture: %v", err)
+	}
+	for line := range strings.Lines(string(fixture)) {
+		c := gjson.Parse(line)
+		if got := hex.EncodeToString(digestOf(t, c.Get("fields").Str, c.Get("rows").Raw).Digests); got != c.Get("digests").Str {
+			t.Errorf("got %s for %s", got, line)
 		}
 	}
 }

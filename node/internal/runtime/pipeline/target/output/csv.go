@@ -22,7 +22,7 @@ var (
 		Text: "{field}: {value} would run as a formula in a spreadsheet; set the file's for to program or spreadsheet",
 	}
 	noColumn = reject.Reason{
-		Code: "column_missing",
+		Code: "output_column_missing",
 		Text: "the field {field} is not in the first records, so the file has no column for it; map the target's fields",
 	}
 )
