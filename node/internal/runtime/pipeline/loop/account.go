@@ -3,6 +3,7 @@ package loop
 import (
 	"slices"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/internal/runtime/pipeline/store"
@@ -27,8 +28,16 @@ func cite(file string, p *store.Problem) *reject.Error {
 	if file != "" {
 		place = file + ", line"
 	}
-	return invalidRecord.New("place", place, "line", p.Line, "reason", p.Reason)
+	e := invalidRecord.New("place", place, "line", p.Line, "reason", p.Reason)
+	e.Cause = citedRecord{pipeline.RejectionOf(p, file)}
+	return e
 }
+
+// citedRecord is the [reject.Error.Cause] of a run's failure that one record has caused.
+type citedRecord struct{ *base.Rejection }
+
+// Error implements error.
+func (r citedRecord) Error() string { return r.Reason }
 
 // account accounts for every record of a run: its count, its business keys and, if it is rejected, its entry in the list.
 type account struct {

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
@@ -21,11 +22,11 @@ var otherKind = reject.Reason{
 func DeliverQueued(env pipeline.Environment, queue *pipeline.Queue, input any) (any, error) {
 	s := &sender{queue: queue, remembered: value.AsString(value.Get(input, "remembered"))}
 	counts, err := Run(env, s.integration(), input)
-	if s.rejection == "" || pipeline.Failure(err, CodeInvalidRecord) == nil {
+	if s.rejection == nil || pipeline.Failure(err, CodeInvalidRecord) == nil {
 		return counts, err
 	}
 	details := map[string]any{"continue": !queue.Stops}
-	return nil, &service.Error{Code: CodeReceiverRejected, Status: http.StatusUnprocessableEntity, Message: s.rejection, Details: details}
+	return nil, &service.Error{Code: CodeReceiverRejected, Status: http.StatusUnprocessableEntity, Message: s.rejection.Reason, Details: details, Rejection: s.rejection}
 }
 
 // sender delivers one message.
@@ -33,7 +34,7 @@ type sender struct {
 	queue *pipeline.Queue
 	// remembered has the ID of its key at the step changed, and the result's place among those of its record.
 	remembered string
-	rejection  string // of the receiver
+	rejection  *base.Rejection // of the receiver
 }
 
 func (s *sender) integration() *pipeline.Integration {
@@ -90,7 +91,8 @@ func (s *sender) start(run *pipeline.Run) (pipeline.Send, error) {
 		}
 		// The receiver may have an incomplete delivery, so no later message may follow it.
 		if !reject.IsKind(err, reject.Incomplete) {
-			s.rejection = run.Sentence(err)
+			s.rejection = pipeline.RejectionOf(run.Describe(reject.As(err), "", 0), "")
+			s.rejection.Reason = run.Sentence(err) // in full
 		}
 		return nil, err
 	}, err

@@ -3,6 +3,7 @@
 package loop
 
 import (
+	"errors"
 	"net/http"
 
 	"signalbox.internal/node/internal/runtime/pipeline"
@@ -70,6 +71,9 @@ func countsValue(c store.Counts) any {
 
 func failureOfCall(run *pipeline.Run, e *reject.Error) *service.Error {
 	failure := &service.Error{Code: CodeInvalidRecord, Status: http.StatusUnprocessableEntity, Message: run.Sentence(e)}
+	if cited, ok := errors.AsType[citedRecord](e.Cause); ok {
+		failure.Rejection = cited.Rejection
+	}
 	switch e.Kind {
 	case reject.HeldBack:
 		failure.Code = CodeHeldBack
