@@ -1,94 +1,119 @@
-package quickjs_test
+package loop
 
 import (
 	"context"
-	"encoding/json"
+	"errors"
 	"fmt"
-	"maps"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
 
 	"github.com/tidwall/gjson"
 
-	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/internal/payload/recordops"
-	"signalbox.internal/node/internal/runtime/background"
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/reject"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
+	"signalbox.internal/node/internal/runtime/pipeline/target/table"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/service"
 )
 
-// The value v of a record selects what happens to it. The column line shows whether meta has changed during its mapping.
-const tableLoads = `import { service } from "@signalbox/sdk";
-import { Invalid, message, run, toTable } from "@signalbox/sdk/integration";
-const table = (name, mode, retain) => ({ name, writer: toTable({ connection: "db", driver: "postgres", table: name, mode, key: ["k"], columns: [{ name: "k" }, { name: "line" }, { name: "v", retain }] }),
-  map(r, meta, ctx) {
-    if (r.v === "invalid") throw new Invalid("bad");
-    if (r.v === "throw") throw new Error("the mapping failed");
-    if (r.v === "query") ctx.conn.sql("db").one("lookup");
-    if (r.v === "catch") for (let i = 0; i < 2; i++) try { ctx.conn.sql("db").exec("audit"); } catch {}
-    return [{ k: r.k, line: meta.line, v: r.v || null }];
-  } });
-const declare = (name, parts) => service({ name, handle: (ctx, input) => run(ctx, input, {
-  name, source: message({ format: "csv", skipLast: 1 }), keys: { k: (r, meta) => r.k + "@" + meta.line }, targets: [table("t", "upsert")], ...parts }) });
-export const load = declare("load", {});
-export const strict = declare("strict", { onInvalid: "fail" });
-export const retain = declare("retain", { targets: [table("t", "upsert", true)] });
-export const two = declare("two", { targets: [table("a", "insert"), table("b", "update")] });
-export const groups = declare("groups", { steps: [{ groupBy: (r) => [r.k], rows: false }] });`
+// mapLoaded maps a record whose value v selects what happens to it. The column line shows whether meta has changed during
+// its mapping.
+func mapLoaded(run *pipeline.Run, record any, meta *pipeline.Meta) (_ []any, err error) {
+	v := value.Get(record, "v")
+	switch v {
+	case "invalid":
+		err = reject.Reason{Code: "bad", Text: "bad"}.New()
+	case "throw":
+		err = errors.New("the mapping failed")
+	case "query":
+		_, err = run.SQL("db", "").One("lookup", nil)
+	case "catch":
+		run.SQL("db", "").Exec("audit", nil)
+		run.SQL("db", "").Exec("audit", nil)
+	case "":
+		v = value.Null
+	}
+	return []any{value.Of("k", value.Get(record, "k"), "line", meta.Line, "v", v)}, err
+}
+
+func loadedTable(name, mode string, retain bool) pipeline.Target {
+	writer := table.New(table.Options{
+		TableName: pipeline.TableName{Connection: "db", Driver: "postgres", Table: name}, Mode: mode, Key: []string{"k"},
+		Columns: []table.Column{{Name: "k"}, {Name: "line"}, {Name: "v", Retain: retain}},
+	})
+	return pipeline.Target{Name: name, Writer: writer, Map: mapLoaded}
+}
+
+func loadedIntegration(name string) *pipeline.Integration {
+	key := func(_ *pipeline.Run, record any, meta *pipeline.Meta) (any, error) {
+		return fmt.Sprint(value.Get(record, "k"), "@", meta.Line), nil
+	}
+	in := &pipeline.Integration{
+		Name: name, Keys: []pipeline.Key{{Name: "k", Read: key}}, Targets: []pipeline.Target{loadedTable("t", "upsert", name == "retain")},
+	}
+	switch name {
+	case "strict":
+		in.OnInvalid = pipeline.Fail
+	case "two":
+		in.Targets = []pipeline.Target{loadedTable("a", "insert", false), loadedTable("b", "update", false)}
+	case "groups":
+		by := func(_ *pipeline.Run, record any, _ *pipeline.Meta) ([]any, error) {
+			return []any{value.Get(record, "k")}, nil
+		}
+		in.Steps = []pipeline.Step{{Group: &pipeline.Group{By: by}}}
+	}
+	return in
+}
 
 // tableLoad is a ledger and a database that record their operations.
 type tableLoad struct {
-	*node
+	t          *testing.T
 	background bool
 	onWrite    func(context.Context, gjson.Result) // precedes each sql.execMany
-	onRead     func()                              // follows each records.next
+	onRead     func()                              // precedes each batch
 
 	mu      sync.Mutex
 	log     []string
-	started int    // statements in the background
+	started int    // batches that were written in the background
 	written string // the rows of the open transaction
 }
 
-func newTableLoad(t *testing.T) *tableLoad {
-	t.Helper()
-	l, ops := &tableLoad{}, recordops.Operations(t.TempDir())
-	maps.Copy(ops, background.Operations())
-	for name := range strings.FieldsSeq("integration.commit sql.begin sql.execMany sql.exec sql.one sql.commit sql.rollback") {
-		ops[name] = func(ctx context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
-			if name == "sql.execMany" && l.onWrite != nil {
-				l.onWrite(ctx, gjson.ParseBytes(raw))
+func newTableLoad(t *testing.T) *tableLoad { return &tableLoad{t: t} }
+
+func (l *tableLoad) environment(ctx context.Context) pipeline.Environment {
+	blobs := service.NewBlobs(service.NewSpool(l.t.TempDir(), 1<<30))
+	l.t.Cleanup(blobs.Close)
+	host := func(op string, args []byte) ([]byte, error) {
+		if op == "sql.dialect" {
+			return []byte(`{"dialect":"postgres","fake":true}`), nil
+		}
+		if op == "sql.execMany" && l.onWrite != nil {
+			l.onWrite(ctx, gjson.ParseBytes(args))
+		}
+		if err := ctx.Err(); err != nil {
+			return nil, service.AsError(err)
+		}
+		result, err := l.operate(op, string(args))
+		return value.Append(nil, result), err
+	}
+	ledger := store.Transient{
+		OnBegin: func(store.Start) (store.Begun, error) {
+			return store.Begun{Run: "run", Time: "2027-03-01T00:00:00Z", Durable: true}, nil
+		},
+		OnCommit: func(commit store.Commit) error {
+			text, err := value.Marshal(commit)
+			if err == nil {
+				_, err = l.operate("commit", string(text))
 			}
-			return l.operate(name, string(raw))
-		}
+			return err
+		},
 	}
-	ops["sql.dialect"] = func(context.Context, *service.Call, json.RawMessage) (any, error) {
-		return map[string]any{"dialect": "postgres", "fake": true}, nil
-	}
-	ops["integration.checkTable"] = func(context.Context, *service.Call, json.RawMessage) (any, error) { return nil, nil }
-	ops["integration.begin"] = func(context.Context, *service.Call, json.RawMessage) (any, error) {
-		return map[string]any{"run": "run", "time": "2027-03-01T00:00:00Z", "background": l.background}, nil
-	}
-	start, next := ops["integration.startWrite"], ops["records.next"]
-	ops["integration.startWrite"] = func(ctx context.Context, c *service.Call, raw json.RawMessage) (any, error) {
-		l.started++
-		return start(ctx, c, raw)
-	}
-	ops["records.next"] = func(ctx context.Context, c *service.Call, raw json.RawMessage) (any, error) {
-		batch, err := next(ctx, c, raw)
-		if l.onRead != nil {
-			l.onRead()
-		}
-		if text, _ := batch.(json.RawMessage); strings.Contains(string(text), `"unreadable"`) {
-			return nil, service.Errorf(http.StatusUnprocessableEntity, service.CodeInvalid, "cannot read the input")
-		}
-		return batch, err
-	}
-	l.node = newNode(t, quickjs.Config{}, ops)
-	l.deploy(source(tableLoads))
-	return l
+	return pipeline.Environment{Context: ctx, Host: host, Blobs: blobs, Store: ledger, Message: value.Of("id", "m")}
 }
 
 func (l *tableLoad) operate(name, args string) (any, error) {
@@ -119,34 +144,68 @@ func (l *tableLoad) operate(name, args string) (any, error) {
 		return map[string]any{"affected": len(rows) - len(rejected), "rejected": rejected}, nil
 	case name == "sql.commit" && strings.Contains(l.written, `"deferred"`):
 		return nil, violation(map[string]any{})
-	case name == "integration.commit" && strings.Contains(l.written, `"drain"`) && !strings.Contains(args, `"end"`):
+	case name == "commit" && strings.Contains(l.written, `"drain"`) && !gjson.Get(args, "End").IsObject():
 		return nil, service.Errorf(http.StatusServiceUnavailable, service.CodeCanceled, "the node has stopped")
 	}
 	return map[string]any{"transaction": "1", "found": 1}, nil
 }
 
-// load delivers batches of 100, 100 and 29 records, and returns the operations and the outcome. values are by record.
-func (l *tableLoad) load(ctx context.Context, name string, values map[int]string) []string {
-	var file strings.Builder
-	file.WriteString("k,v,padding\n")
-	padding := strings.Repeat("x", 2600) // a batch ends at 256 KiB
-	for i := range 229 {
-		fmt.Fprintf(&file, "%d,%s,%s\n", i%220, values[i], padding)
+// batches yields 100, 100 and 29 records, and a skipped line. values are by record.
+func (l *tableLoad) batches(values map[int]string, yield func(*pipeline.Batch, error) bool) {
+	// The members of groups are read in batches of the same sizes.
+	padding := strings.Repeat("x", 2570)
+	for first := 0; first < 229; first += 100 {
+		if l.onRead != nil {
+			l.onRead()
+		}
+		batch := &pipeline.Batch{Skipped: first / 200}
+		for i := first; i < min(first+100, 229); i++ {
+			if values[i] == "unreadable" {
+				yield(nil, service.Errorf(http.StatusUnprocessableEntity, service.CodeInvalid, "cannot read the input"))
+				return
+			}
+			batch.Records = append(batch.Records, value.Of("k", strconv.Itoa(i%220), "v", values[i], "padding", padding))
+			batch.Lines = append(batch.Lines, i+2)
+		}
+		if !yield(batch, nil) {
+			return
+		}
 	}
-	input, _ := json.Marshal(file.String() + "End\n")
+}
+
+// load delivers the batches, and returns the operations and the outcome.
+func (l *tableLoad) load(ctx context.Context, name string, values map[int]string) []string {
+	in := loadedIntegration(name)
+	in.Edited = !l.background
+	in.Source.Read = func(run *pipeline.Run, _ any) (pipeline.Batches, error) {
+		return func(yield func(*pipeline.Batch, error) bool) {
+			l.batches(values, func(batch *pipeline.Batch, err error) bool {
+				wantsMore := yield(batch, err)
+				if run.BeforeEffect != nil {
+					l.started++
+				}
+				return wantsMore
+			})
+		}, nil
+	}
+	in.Targets[0].Map = func(run *pipeline.Run, record any, meta *pipeline.Meta) ([]any, error) {
+		if run.BeforeEffect != nil { // groups are delivered after the source has ended
+			l.started = max(l.started, 1)
+		}
+		return mapLoaded(run, record, meta)
+	}
 	l.log, l.started, l.written = nil, 0, ""
-	out, err := l.invoker.Invoke(ctx, &service.Call{Service: name, Input: input, Message: &service.Message{ID: "m"}})
-	return append(l.log, fmt.Sprint(string(out), err))
+	counts, err := Run(l.environment(ctx), in, nil)
+	return append(l.log, fmt.Sprint(value.JSON(counts), err))
 }
 
 // isCheckpoint reports whether an operation stores progress, other than an intent or the end of the run.
 func isCheckpoint(operation string) bool {
-	args, isCommit := strings.CutPrefix(operation, "integration.commit ")
-	return isCommit && gjson.Get(args, "intent.state").Str != "open" && !gjson.Get(args, "end").Exists()
+	args, isCommit := strings.CutPrefix(operation, "commit ")
+	return isCommit && gjson.Get(args, "Intent.State").Str != "open" && !gjson.Get(args, "End").IsObject()
 }
 
 func TestOverlapChangesNoOperation(t *testing.T) {
-	testkit.Sequential(t)
 	t.Parallel()
 	l := newTableLoad(t)
 	for _, c := range []struct {
@@ -190,7 +249,6 @@ func TestOverlapChangesNoOperation(t *testing.T) {
 }
 
 func TestOverlapReadsDuringAWrite(t *testing.T) {
-	testkit.Sequential(t)
 	t.Parallel()
 	l := newTableLoad(t)
 	ctx, cancel := context.WithCancel(t.Context())
@@ -216,7 +274,6 @@ func TestOverlapReadsDuringAWrite(t *testing.T) {
 
 // With an empty value to retain, the rows are regrouped, so the index of the error names another record.
 func TestRejectedRowOfSeveralStatements(t *testing.T) {
-	testkit.Sequential(t)
 	t.Parallel()
 	l := newTableLoad(t)
 	log := strings.Join(l.load(t.Context(), "retain", map[int]string{3: "a", 20: "check", 25: "a", 30: "check"}), "\n")
@@ -228,7 +285,6 @@ func TestRejectedRowOfSeveralStatements(t *testing.T) {
 }
 
 func TestRejectedRowsShareATransaction(t *testing.T) {
-	testkit.Sequential(t)
 	t.Parallel()
 	l := newTableLoad(t)
 	const rejected = 10
@@ -246,19 +302,29 @@ func TestRejectedRowsShareATransaction(t *testing.T) {
 	if !strings.Contains(log[len(log)-1], `"written":219,"skipped":1,"rejected":10`) {
 		t.Errorf("got %s", log[len(log)-1])
 	}
-	if counts["sql.begin"] != 4 || counts["integration.commit"] > 8 || counts["sql.execMany"] != 4 || rows != 329 {
+	if counts["sql.begin"] != 4 || counts["commit"] > 8 || counts["sql.execMany"] != 4 || rows != 329 {
 		t.Errorf("got the operations %v with %d rows; want only the first batch to be written twice", counts, rows)
 	}
 }
 
 // The index of a rejected record counts only those that the table has received.
 func TestLaterBatchesSkipRejectedRows(t *testing.T) {
-	testkit.Sequential(t)
 	t.Parallel()
 	l := newTableLoad(t)
 	l.background = true
 	log := strings.Join(l.load(t.Context(), "load", map[int]string{5: "check", 115: "invalid", 117: "check"}), "\n")
 	if n := strings.Count(log, "sql.execMany"); n != 4 || l.started != 3 || !strings.Contains(log, `"line":119,"reason":"violation"`) {
 		t.Errorf("got %d statements, %d of them in the background; want 4 and 3, and a violation in line 119", n, l.started)
+	}
+}
+
+func TestPanicInTheBackgroundFailsTheRun(t *testing.T) {
+	t.Parallel()
+	l := newTableLoad(t)
+	l.background = true
+	l.onWrite = func(context.Context, gjson.Result) { panic("defect") }
+	log := strings.Join(l.load(t.Context(), "load", nil), "\n")
+	if !strings.Contains(log, "panic: defect") || !strings.Contains(log, "sql.rollback") || strings.Contains(log, "sql.commit") {
+		t.Errorf("got %.600q, want a rollback and the panic as the error", log)
 	}
 }
