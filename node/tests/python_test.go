@@ -60,9 +60,6 @@ func TestEveryOperationHasAPythonBinding(t *testing.T) {
 	kvdb, _ := fs.ReadFile(python.Files(), "signalbox/zato/kvdb.py")
 	onlyForZato := map[string]bool{"kv.addField": true, "kv.removeItems": true, "kv.ttl": true}
 	for _, name := range names {
-		if strings.HasPrefix(name, "records.") { // integrations are generated in TypeScript
-			continue
-		}
 		source := sdk
 		if onlyForZato[name] {
 			source = kvdb

@@ -72,7 +72,6 @@ var table = Declarations{
 	"pgp.verify":                Reads | InCluster,
 	"pubsub":                    Writes,
 	"random":                    Computes | InCluster,
-	"records":                   Computes | InCluster,
 	"redis.command":             ByCommand,
 	"redis.pipeline":            ByCommand,
 	"remaining":                 Computes | InCluster,

@@ -28,7 +28,7 @@ type elements struct {
 	decoder *xml.Decoder
 	options library.XMLOptions
 	ignore  func(raw string) bool // see [Options.IgnoreXML]
-	path    []string // local names that end a record's path; empty means the children of the root
+	path    []string              // local names that end a record's path; empty means the children of the root
 
 	open     []element
 	rooted   bool   // the root element has started

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"unicode/utf8"
 
@@ -110,6 +111,20 @@ func (o *originals) keep(op string, data []byte) {
 		o.texts = append(o.texts[:1], o.texts[2:]...)
 	}
 	o.texts = append(o.texts, data)
+}
+
+// textOf returns the original of a list, or "" if it has none.
+func (o *originals) textOf(list []any) string {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if !slices.ContainsFunc(o.texts, func(text []byte) bool { return text[0] == '[' }) {
+		return ""
+	}
+	text := value.Append(nil, list)
+	if original := ordered.Restore(text, o.texts); !bytes.Equal(original, text) {
+		return string(original)
+	}
+	return ""
 }
 
 func (o *originals) restore(args []byte) []byte {

@@ -2,6 +2,9 @@ package pipeline
 
 import (
 	"context"
+	"runtime/debug"
+
+	"github.com/tidwall/gjson"
 
 	"signalbox.internal/node/internal/runtime/pipeline/identify"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
@@ -96,17 +99,41 @@ func (c *Call) Records() *identify.Counter {
 // Identify returns IDs that depend on the content, and on the number of equal values before in the run.
 func (c *Call) Identify(scope string, values []any) ([]string, error) {
 	if scope == "" {
-		return c.Records().Values(scope, values)
+		return c.idsOf(c.Records(), scope, values)
 	}
 	if c.results == nil {
 		c.results = identify.NewCounter(c.Blobs)
 	}
-	return c.results.Values(scope, values)
+	return c.idsOf(c.results, scope, values)
 }
 
 // IdentifyAlone is like [Call.Identify], but counts only the equal values in this list.
 func (c *Call) IdentifyAlone(scope string, values ...any) ([]string, error) {
-	return identify.NewCounter(c.Blobs).Values(scope, values)
+	return c.idsOf(identify.NewCounter(c.Blobs), scope, values)
+}
+
+// idsOf uses the original digits of a list that is the whole input or a whole response, as stored IDs have them.
+func (c *Call) idsOf(counter *identify.Counter, scope string, values []any) (ids []string, _ error) {
+	original := c.originals.textOf(values)
+	if original == "" {
+		return counter.Values(scope, values)
+	}
+	for _, element := range gjson.Parse(original).ForEach {
+		ids = append(ids, counter.JSON(scope, element.Raw))
+	}
+	return ids, nil
+}
+
+// largeRun is the number of records whose digests are worth a garbage collection.
+const largeRun = 500_000
+
+// Release ends the attempt. It returns a large run's memory to the operating system, which a busy node would otherwise
+// retain.
+func (c *Call) Release() {
+	if c.records != nil && c.records.Total() >= largeRun {
+		c.records, c.results, c.shared = nil, nil, nil
+		debug.FreeOSMemory()
+	}
 }
 
 // Digest returns the ID of a single value.

@@ -31,6 +31,9 @@ type Counter struct {
 // NewCounter returns a counter that has seen no value.
 func NewCounter(blobs *service.Blobs) *Counter { return &Counter{blobs: blobs} }
 
+// Total returns the number of values so far.
+func (c *Counter) Total() int { return int(c.total) }
+
 // Values returns the ID of each value. The scope is empty for the source's records. The handle of a blob, which differs
 // in each attempt, counts as its bytes.
 func (c *Counter) Values(scope string, values []any) ([]string, error) {

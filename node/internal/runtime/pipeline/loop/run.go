@@ -31,6 +31,7 @@ func Run(env pipeline.Environment, in *pipeline.Integration, input any) (any, er
 		return nil, err
 	}
 	run := newRun(env, in, input, &begun)
+	defer run.Release()
 	result, err := execute(run, in, input, &begun)
 	if e := reject.As(err); e != nil {
 		return nil, failureOfCall(run, e)

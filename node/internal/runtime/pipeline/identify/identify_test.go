@@ -1,4 +1,4 @@
-package recordops
+package identify
 
 import (
 	"encoding/json"
@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/tidwall/gjson"
+
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 // releasedForm is the canonical form as earlier releases compute it.
@@ -43,9 +45,9 @@ func FuzzCanonicalForm(f *testing.F) {
 		f.Add(seeds[max(i-1, 0)], seed)
 	}
 	f.Fuzz(func(t *testing.T, first, second string) {
-		var c canonicalizer
+		var c TextForm
 		for _, value := range []string{first, second, second} {
-			got := string(c.appendValue(nil, value))
+			got := string(c.Append(nil, value))
 			if want := releasedForm(value, 0); got != want && json.Valid([]byte(value)) {
 				t.Errorf("%s: got %s; want %s", value, got, want)
 			}
@@ -54,17 +56,17 @@ func FuzzCanonicalForm(f *testing.F) {
 }
 
 func TestIDsAreThoseOfEarlierReleases(t *testing.T) {
-	s := &session{others: newIdentifier(nil)}
+	c := NewCounter(nil)
 	check := func(values, want string) {
 		t.Helper()
-		got, err := s.identify(gjson.Parse(`{"scope":"s","values":[` + values + `]}`))
+		got, err := c.Values("s", value.AsList(new(value.Parser).ParseValid("["+values+"]")))
 		if err != nil || fmt.Sprint(got) != want {
 			t.Errorf("%s: got %v, %v; want %s", values, got, err, want)
 		}
 	}
 	check(`{"b":1,"a":"x"},7,{"a":"x","b":1},{"b":1,"a":"x"}`, "[uajbxAtC-Wo ggyKhahZJ6w uajbxAtC-Ws uajbxAtC-Ww]")
-	for i := uint64(0); s.others.seen.Len() < maxCounted-1; i++ {
-		s.others.occurrence(i * 0x9e3779b97f4a7c15)
+	for i := uint64(0); c.seen.Len() < maxCounted-1; i++ {
+		c.occurrence(i * 0x9e3779b97f4a7c15)
 	}
 	check(`"last","beyond","beyond","last",7`, "[q6g-15JjGTc zvR_J2rxmp8 zvR_J2rxmqA q6g-15JjGTg ggyKhahZJ60]")
 }
