@@ -61,7 +61,7 @@ func codeOf(files map[string][]byte, m model.Model, err error) deploy.Generated 
 		warnings = nil
 	}
 	return deploy.Generated{
-		Files: replacements(files, result), Warnings: warnings,
+		Files: replacements(files, result), Direct: Direct(files, result), Warnings: warnings,
 		Differences: func(snap *odb.Snapshot) []engine.Message { return differences(snap, result) },
 	}
 }
