@@ -22,12 +22,12 @@ type comparedField struct {
 	Segment string `json:"segment"` // instead of Path, a segment or field of an HL7 message, as PID or PID.5
 	Ordered bool   `json:"ordered"` // the positions of those segments count
 	Exact   bool   `json:"exact"`   // its text is not trimmed
-	// Converter is the spec of a [convert.Function] that gives the plain notation of its type.
+	// Converter is the spec of a [convert.Converter] that gives the plain notation of its type.
 	Converter any `json:"converter"`
 	// IfEmpty are the fields of the record that decide whether an empty value is absent, null or empty text.
 	IfEmpty []comparedField `json:"ifEmpty"`
 
-	convert   convert.Function
+	convert   convert.Converter
 	mark      byte           // the decimal mark, if it is a number
 	converted map[any]string // within one batch; dates repeat, and are slow to parse
 }
@@ -59,7 +59,7 @@ func comparedFieldsOf(spec string) (*comparedFields, error) {
 			continue
 		}
 		var err error
-		if f.convert, err = convert.New(value.JSON(f.Converter)); err != nil {
+		if f.convert, err = convert.New(value.AsString(value.Get(f.Converter, "name")), "", value.AsObject(value.Get(f.Converter, "options"))); err != nil {
 			return nil, err
 		}
 		switch {
@@ -241,15 +241,15 @@ func (f *comparedField) appendScalar(out []byte, v any) (_ []byte, isEmpty bool)
 	}
 	plain, known := f.converted[v]
 	if !known {
-		argument := convert.Value{Kind: convert.Text, Text: text}
+		var argument any = text
 		if _, isNumber := v.(value.Number); isNumber {
-			argument.Kind = convert.Literal
+			argument = v
 		}
-		converted, err := f.convert(convert.Arguments{argument})
+		converted, err := f.convert(argument)
 		if err != nil { // a later part rejects it
 			return store.AppendText(append(out, 't'), text), false
 		}
-		plain = converted.Text
+		plain = value.String(value.Or(converted, ""))
 	}
 	if f.mark != 0 {
 		return appendNumber(out, plain, '.'), false
