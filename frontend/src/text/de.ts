@@ -28,6 +28,7 @@ import { frame } from './de/frame'
 import { guide } from './de/guide'
 import { builder } from './de/builder'
 import { builderCodes } from './de/builderCodes'
+import { builderFunctions } from './de/builderFunctions'
 import { health } from './de/health'
 import { history } from './de/history'
 import { integrations } from './de/integrations'
@@ -101,6 +102,7 @@ export const de = {
   ...guide,
   ...builder,
   ...builderCodes,
+  ...builderFunctions,
   ...health,
   ...history,
   ...integrations,

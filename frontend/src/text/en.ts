@@ -28,6 +28,7 @@ import { frame } from './en/frame'
 import { guide } from './en/guide'
 import { builder } from './en/builder'
 import { builderCodes } from './en/builderCodes'
+import { builderFunctions } from './en/builderFunctions'
 import { health } from './en/health'
 import { history } from './en/history'
 import { integrations } from './en/integrations'
@@ -102,6 +103,7 @@ export const en = {
   ...guide,
   ...builder,
   ...builderCodes,
+  ...builderFunctions,
   ...health,
   ...history,
   ...integrations,

@@ -10,23 +10,18 @@ import { optionalText, t } from '../../../text'
 import { Condition, newCondition } from './Condition'
 import { optionText, useEditing, useError, useSetting } from './context'
 import { AddButton, AddNamed, Choice, datePatterns, IconButton, Text, timePatterns, useFieldPicker } from './controls'
+import { constantArguments } from './functions'
 import { listsOf, pathOptions } from './paths'
 import { Template } from './Template'
 
 /** `each` is a join over a list, which also has `op`. */
 const kinds = ['constant', 'null', 'template', 'each', 'op', 'expression'] as const
 
-/** The labels of the arguments that are not simply values. */
-const roles: Record<string, string[]> = {
-  if: ['then', 'otherwise'], divide: ['', 'divisor', 'places'], round: ['', 'places'], join: ['separator'], prefix: ['prefix'], substring: ['', 'position', 'length'],
-  replace: ['', 'search', 'replacement'], split: ['', 'separator', 'position'], pad: ['', 'length', 'filler'], days_between: ['from', 'to'], format_date: ['', 'pattern'],
-  add_months: ['', 'amount'], add_days: ['', 'amount'], add_hours: ['', 'amount'], add_minutes: ['', 'amount'],
-}
-
+/** The arguments without a label of their own are numbered. */
 function argumentOf(op: string, index: number): { label: string; isConstant: boolean } {
-  const role = roles[op]?.[index] ?? ''
-  const n = index + 1 - (roles[op]?.slice(0, index).filter(Boolean).length ?? 0)
-  return { label: optionalText(`builder.argument.${role}`) ?? t('builder.argument', { n }), isConstant: !['', 'divisor', 'from', 'to'].includes(role) }
+  const labelOf = (i: number) => optionalText(`builder.argument.${op}.${i}`)
+  const n = Array.from({ length: index + 1 }, (_, i) => labelOf(i)).filter((label) => label === undefined).length
+  return { label: labelOf(index) ?? t('builder.argument', { n }), isConstant: constantArguments[op]?.includes(index) ?? false }
 }
 
 interface Props {
@@ -96,7 +91,7 @@ function ListText({ at }: { at: Path }) {
           label={t('builder.list')} allowDeselect={false} error={error} data={pathOptions([...listsOf(fields), each])} value={each}
           onChange={(list) => list && list !== each && set(at, listAsText(list, fields, args[0]))}
         />
-        <Select label={t('builder.argument.separator')} allowDeselect={false} data={data} value={separator || null} onChange={(constant) => set([...at, 'args', 0], { constant })} />
+        <Select label={t('builder.argument.join.0')} allowDeselect={false} data={data} value={separator || null} onChange={(constant) => set([...at, 'args', 0], { constant })} />
       </div>
       {args.length === 2 && Object.keys(args[1] ?? {}).every((key) => key === 'template')
         ? <Template at={[...at, 'args', 1, 'template']} label="builder.list.element" />
