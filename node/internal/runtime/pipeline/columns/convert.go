@@ -35,7 +35,7 @@ type Context struct {
 	MarksNumbers bool
 }
 
-// Conversion is a call of one of the SDK's converter factories.
+// Conversion has a factory of package convert, and its options.
 type Conversion struct {
 	Factory string
 	Options []Option

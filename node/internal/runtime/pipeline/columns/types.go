@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// storage describes what a column type stores. Its limits are options of the SDK's converters.
+// storage describes what a column type stores. Its limits are options of the converters.
 type storage struct {
 	fieldType   string
 	unknown     bool

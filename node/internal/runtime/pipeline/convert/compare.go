@@ -78,7 +78,11 @@ func FoldCase(v any) (any, error) {
 		return converted{text: strings.ToUpper(text)}.valueFor(v), nil
 	}
 	// Both conversions are needed for ẞ, ß and SS.
-	return norm.NFC.String(value.Upper(value.Lower(text))), nil
+	folded := norm.NFC.String(value.Upper(value.Lower(text)))
+	if !strings.Contains(text, norm.GraphemeJoiner) { // Package norm inserts one after 30 accents.
+		folded = strings.ReplaceAll(folded, norm.GraphemeJoiner, "")
+	}
+	return folded, nil
 }
 
 // relation returns the test for two values that are not empty.
@@ -86,7 +90,7 @@ func relation(name, valueType string) func(a, b string) (bool, error) {
 	if test, ok := textTests[name]; ok {
 		return func(a, b string) (bool, error) {
 			if !utf8.ValidString(b) { // it can match half of a pair
-				a, b = splitPairs(a), splitPairs(b)
+				a, b = value.SplitPairs(a), value.SplitPairs(b)
 			}
 			return test(a, b), nil
 		}

@@ -164,6 +164,10 @@ func withClock(day, word string) (timestamp, bool) {
 	if t, ok := scanClock(day, word); ok {
 		return t, true
 	}
+	return matchClock(day, word)
+}
+
+func matchClock(day, word string) (timestamp, bool) {
 	parts := clockSyntax().FindStringSubmatch(word)
 	if parts == nil {
 		return timestamp{}, false

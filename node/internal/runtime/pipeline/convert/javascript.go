@@ -40,15 +40,6 @@ func codeUnits(s string) []uint16 {
 	return units
 }
 
-// splitPairs encodes each code unit separately.
-func splitPairs(s string) string {
-	var out []byte
-	for _, unit := range codeUnits(s) {
-		out = value.AppendRune(out, rune(unit))
-	}
-	return string(out)
-}
-
 // isLonger reports whether s has more than limit code units.
 func isLonger(s string, limit int) bool {
 	return len(s) > limit && (len(s) > 3*limit || value.Length(s) > limit)

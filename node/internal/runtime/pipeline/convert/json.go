@@ -1,7 +1,10 @@
 package convert
 
 import (
+	"fmt"
 	"strings"
+	"unicode/utf16"
+	"unicode/utf8"
 
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
@@ -33,8 +36,26 @@ func embedded(v any) any {
 	if !strings.HasPrefix(text, "[") && !strings.HasPrefix(text, "{") {
 		return v
 	}
-	if parsed, err := new(value.Parser).Parse(text); err == nil {
+	if parsed, err := new(value.Parser).Parse(escapeSurrogates(text)); err == nil {
 		return parsed
 	}
 	return v
+}
+
+// escapeSurrogates retains those that are unpaired, which the parser would replace as invalid UTF-8.
+func escapeSurrogates(text string) string {
+	if utf8.ValidString(text) {
+		return text
+	}
+	var out []byte
+	for text != "" {
+		r, size := value.DecodeRune(text)
+		if utf16.IsSurrogate(r) {
+			out = fmt.Appendf(out, `\u%x`, r)
+		} else {
+			out = append(out, text[:size]...)
+		}
+		text = text[size:]
+	}
+	return string(out)
 }

@@ -96,7 +96,9 @@ func (o *options) readNumber(word string, from origin) (string, error) {
 
 // WithComma writes a number, or with isPlain also text in plain notation, with a decimal comma. Other values are unchanged.
 func WithComma(v any, isPlain bool) (any, error) {
-	if _, isNumber := v.(value.Number); !isNumber && !isPlain {
+	number, isNumber := v.(value.Number)
+	isLongInteger := isNumber && !strings.ContainsAny(string(number), ".eE") && number.IsLong()
+	if !isPlain && (!isNumber || isLongInteger) {
 		return v, nil
 	}
 	text, err := TextOf(v, "")

@@ -4,6 +4,7 @@ import (
 	"math"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"signalbox.internal/node/internal/runtime/pipeline/convert"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
@@ -113,7 +114,7 @@ var textFunctions = []*Function{
 			if old == "" || text == "" {
 				return c.result(text), nil
 			}
-			return c.result(strings.ReplaceAll(text, old, c.untrimmed(c.arg(2)))), nil
+			return c.result(strings.ReplaceAll(searchable(text, old), old, c.untrimmed(c.arg(2)))), nil
 		},
 	},
 	{
@@ -209,7 +210,7 @@ func (c *call) result(text string) any {
 	case value.AsString(c.arg(0)):
 		return c.arg(0)
 	}
-	return text
+	return value.JoinPairs(text)
 }
 
 // index returns that of a position, which counts from 1, or from the end if it is negative.
@@ -273,7 +274,15 @@ func piecesOf(text, separator string) []string {
 	case " ":
 		text = value.Trim(text)
 	}
-	return strings.Split(text, separator)
+	return strings.Split(searchable(text, separator), separator)
+}
+
+// searchable returns a text in which an unpaired surrogate also matches half of a character, as in JavaScript.
+func searchable(text, wanted string) string {
+	if utf8.ValidString(wanted) {
+		return text
+	}
+	return value.SplitPairs(text)
 }
 
 func padded(text string, length int, character string) string {

@@ -43,8 +43,9 @@ type Content string
 
 // Excerpt returns a value for a message: shortened, and in quotes.
 func Excerpt(text string) Content {
-	if start := value.Prefix(text, 60); start != text {
-		text = start + "…"
+	const maxUnits = 60
+	if value.Prefix(text, maxUnits) != text { // The cut can split a character.
+		text = value.JoinPairs(value.Prefix(value.SplitPairs(value.Prefix(text, maxUnits+1)), maxUnits)) + "…"
 	}
 	return Content(value.JSON(text))
 }

@@ -3,6 +3,7 @@ package value
 import (
 	"strings"
 	"unicode"
+	"unicode/utf16"
 	"unicode/utf8"
 )
 
@@ -23,6 +24,38 @@ func AppendRune(out []byte, r rune) []byte {
 		return append(out, 0xed, 0x80|byte(r>>6)&0x3f, 0x80|byte(r)&0x3f)
 	}
 	return utf8.AppendRune(out, r)
+}
+
+// SplitPairs encodes each UTF-16 code unit separately, so that a search can match half of a character.
+func SplitPairs(s string) string {
+	out := make([]byte, 0, len(s))
+	for s != "" {
+		r, size := DecodeRune(s)
+		if size == utf8.UTFMax {
+			high, low := utf16.EncodeRune(r)
+			out, r = AppendRune(out, high), low
+		}
+		out, s = AppendRune(out, r), s[size:]
+	}
+	return string(out)
+}
+
+// JoinPairs is the reverse of [SplitPairs]. It also repairs a concatenation in which two halves have become adjacent.
+func JoinPairs(s string) string {
+	const surrogateStart = 0xed
+	if strings.IndexByte(s, surrogateStart) < 0 {
+		return s
+	}
+	out := make([]byte, 0, len(s))
+	for s != "" {
+		r, size := DecodeRune(s)
+		next, nextSize := DecodeRune(s[size:])
+		if pair := utf16.DecodeRune(r, next); pair != utf8.RuneError {
+			r, size = pair, size+nextSize
+		}
+		out, s = AppendRune(out, r), s[size:]
+	}
+	return string(out)
 }
 
 // IsSpace is JavaScript's \s.
