@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/all"
 	"signalbox.internal/node/internal/integration/effective"
+	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/ops/flowmap"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/datadir"
@@ -230,6 +231,7 @@ func (n *Node) openEngines() (err error) {
 		Memory:      n.opts.Memory.Calls,
 		MaxVMs:      n.cfg.ServiceVMs,
 		MaxVMsNode:  n.cfg.ServiceVMsTotal,
+		Models:      generate.Load,
 	})
 	if err != nil {
 		return err

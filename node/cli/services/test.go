@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/cli/command"
 	"signalbox.internal/node/cli/screen"
 	"signalbox.internal/node/internal/integration/effective"
+	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/runtime/engine/python"
@@ -80,7 +81,7 @@ func (t *tester) run(ctx context.Context, paths []string) error {
 
 // test runs the tests of packages and fails if any of them does.
 func (t *tester) test(ctx context.Context, found []deploy.Found) error {
-	scripts, err := quickjs.New(quickjs.Config{Log: slog.New(slog.DiscardHandler)}) //nolint:contextcheck // the engine outlives the command's context by its Close
+	scripts, err := quickjs.New(quickjs.Config{Log: slog.New(slog.DiscardHandler), Models: generate.Load}) //nolint:contextcheck // the engine outlives the command's context by its Close
 	if err != nil {
 		return err
 	}

@@ -53,9 +53,8 @@ func generate() (map[string][]byte, error) {
 		return nil, err
 	}
 	return map[string][]byte{
-		"node/library/effect/table.go":                    effectFile,
-		"node/library/nodemessage/table.go":               messageFile,
-		"node/sdk/typescript/src/integration/computes.ts": computesTable(declared),
+		"node/library/effect/table.go":      effectFile,
+		"node/library/nodemessage/table.go": messageFile,
 	}, nil
 }
 
@@ -97,18 +96,6 @@ func effectTable(declared effect.Declarations) ([]byte, error) {
 		text = fmt.Appendf(text, "%q: %s,\n", name, declared[name])
 	}
 	return format.Source(append(text, "}\n"...))
-}
-
-func computesTable(declared effect.Declarations) []byte {
-	computes := func(name string) bool { return declared[name].Is(effect.Computes) && !declared[name].Is(effect.Secret) }
-	text := []byte(notice + "/** Whether an operation only computes. One without an entry is like its group. */\n" +
-		"export const computes: { readonly [op: string]: boolean | undefined } = {\n")
-	for _, name := range slices.Sorted(maps.Keys(declared)) {
-		if computes(name) || computes(groupOf(name)) {
-			text = fmt.Appendf(text, "  %q: %t,\n", name, computes(name))
-		}
-	}
-	return append(text, "};\n"...)
 }
 
 func messageTable(described []nodemessage.Message) ([]byte, error) {

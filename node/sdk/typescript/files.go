@@ -11,7 +11,7 @@ import (
 	"io/fs"
 )
 
-//go:embed package.json README.md lib.d.ts index.ts integration.ts test.ts src
+//go:embed package.json README.md lib.d.ts model.d.ts index.ts integration.ts test.ts src
 var files embed.FS
 
 // Files returns the files of @signalbox/sdk: package.json, README.md, index.ts

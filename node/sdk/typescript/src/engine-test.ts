@@ -6,7 +6,7 @@ import { installClock, resetClock } from "./test/clock";
 import { listed, runOne } from "./test/runner";
 import { guard, installGuards } from "./workflow/guards";
 
-export { conversions, host, sdk, seal, unhandled } from "./engine";
+export { host, pipeline, sdk, seal, unhandled } from "./engine";
 export { kit, settled };
 
 installClock();

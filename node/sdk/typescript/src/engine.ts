@@ -8,16 +8,17 @@ import { CallContext, classes, connections } from "./call";
 import { makeRepeatable } from "./clock";
 import { installConsole } from "./console";
 import { describeFault } from "./fault";
-import { type Answer, conversions, faultMark, holdResult, type Host, host, nodeHost, nodeQuery, nodeText, open, watchHost } from "./host";
+import { type Answer, faultMark, holdResult, type Host, host, nodeHost, nodeQuery, nodeText, open } from "./host";
 import { LongNumber } from "./number";
+import { pipeline } from "./pipeline";
 import { nextRejection, throwUnhandled } from "./rejections";
 import { harden, sealBuiltIns } from "./seal";
 import { declarations, isService, placeOf, type Service } from "./service";
-import { type Ask, askOf, beginTransaction, pendingTransactions, resetTransactions, unsettledTransaction } from "./sql";
+import { type Ask, askOf, pendingTransactions, resetTransactions, unsettledTransaction } from "./sql";
 import { readsStored, resultText, withResponses } from "./stored";
 import { signalSchemas, workflows } from "./workflow/declare";
 
-export { beginTransaction, conversions, host, makeRepeatable, nodeHost, sdk, watchHost };
+export { host, makeRepeatable, pipeline, sdk };
 
 const services = new Map<string, Service>();
 const files = new Map<string, string>();

@@ -17,12 +17,8 @@ interface Bridge {
   __signalbox_query?: (one: boolean, connection: string, sql: string, params: object | undefined, json: string) => Answer | undefined;
   /** Calculates with two decimal numbers; "" means that the operation must be run in the usual way, which also tells what is wrong. */
   __signalbox_calculate?: (op: string, a: string, b: string, scale: number) => string;
-  /** Runs the conversion that `spec` describes on its arguments as JSON; the result is JSON (see `read`), or a fault. */
-  __signalbox_convert?: (spec: string, args: string) => string;
-  /** Returns a fast function for that conversion. It calls `general` for anything but primitive values that are valid. */
-  __signalbox_bind?: <F>(spec: string, arity: number, general: F) => F;
-  /** Evaluates a formula for a batch: see integration/formula.ts. With a `field`, each result is a copy of its record with that field. */
-  __signalbox_evaluate?: (formula: unknown, records: unknown[], field: string) => unknown[] | undefined;
+  /** Passes a message of an integration as a value, or else as text, and returns the node's next one. Returns undefined if the value is not plain data. */
+  __signalbox_pipeline?: (message: unknown[] | undefined, text: string) => Answer | undefined;
 }
 
 /** What the node passes to a script: a value that it has built, or else JSON (see `read`) or a fault. A number means that there was no memory for it. */
@@ -51,14 +47,9 @@ const { __signalbox_host: bridge, __signalbox_query: ask, __signalbox_calculate:
 /** See `Bridge.__signalbox_result`. */
 export const holdResult = globals.__signalbox_result;
 
-const { __signalbox_convert: convert, __signalbox_bind: bind, __signalbox_evaluate: evaluate } = globals;
-
-/** The conversions of integrations. See `Bridge`. */
-export const conversions = Object.freeze({ bind: bind!, evaluate: evaluate!, call: (spec: string, args: string): unknown => open(convert!(spec, args)) });
-
-delete globals.__signalbox_convert;
-delete globals.__signalbox_bind;
-delete globals.__signalbox_evaluate;
+/** See `Bridge.__signalbox_pipeline`. */
+export const exchange = globals.__signalbox_pipeline!;
+delete globals.__signalbox_pipeline;
 delete globals.__signalbox_direct;
 delete globals.__signalbox_result;
 delete globals.__signalbox_host;
@@ -81,16 +72,8 @@ export const open = (answer: Answer): unknown => {
   return answer.startsWith(faultMark) ? raise(answer.slice(1)) : read(answer);
 };
 
-let watcher: ((op: string) => void) | undefined;
-
-/** Has a function called before each operation in the node, which it can prevent by throwing. undefined ends that. */
-export function watchHost(watch: typeof watcher): void {
-  watcher = watch;
-}
-
 /** Runs an operation in the node and returns the text for `open`. */
 export const nodeText = (op: string, args: unknown, check?: (json: string) => void): string => {
-  watcher?.(op);
   if (bridge === undefined) throw new Error("this code is running outside Signalbox: use `signalbox test`, or a fake for " + op);
   const json = JSON.stringify(args) ?? "null";
   check?.(json);
@@ -98,18 +81,13 @@ export const nodeText = (op: string, args: unknown, check?: (json: string) => vo
 };
 
 /** Runs an operation in the node. */
-export const nodeHost = (op: string, args: unknown, check?: (json: string) => void): unknown => {
-  watcher?.(op);
-  return open(direct?.(op, args) ?? nodeText(op, args, check));
-};
+export const nodeHost = (op: string, args: unknown, check?: (json: string) => void): unknown => open(direct?.(op, args) ?? nodeText(op, args, check));
 
 let current: Host = nodeHost;
 
 /** Runs sql.one in the node and gives its row or null, or sql.query and gives its rows. */
-export const nodeQuery = (one: boolean, connection: string, sql: string, params: object | undefined): unknown => {
-  watcher?.(one ? "sql.one" : "sql.query");
-  return open(ask!(one, connection, sql, params, "") ?? ask!(one, connection, sql, undefined, JSON.stringify(params) ?? "")!);
-};
+export const nodeQuery = (one: boolean, connection: string, sql: string, params: object | undefined): unknown =>
+  open(ask!(one, connection, sql, params, "") ?? ask!(one, connection, sql, undefined, JSON.stringify(params) ?? "")!);
 
 /** Calculates in the node; undefined while another host is behind the library. */
 export let calculate = reckon;

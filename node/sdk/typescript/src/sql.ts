@@ -121,6 +121,9 @@ class Transaction implements SqlExecutor {
   }
 }
 
+/** Returns an executor for a connection, or for a transaction that the node has started. */
+export const executorOf = (run: Run, target: Target): SqlExecutor => new Transaction(run, target);
+
 let unsettled = 0;
 
 /** The number of transactions whose async callback has not settled yet. */
@@ -139,7 +142,7 @@ const isGenerator = (value: unknown): boolean =>
   typeof value === "object" && /^\[object (Async)?Generator]$/.test(Object.prototype.toString.call(value));
 
 /** A transaction that its creator must end. */
-export interface OpenTransaction {
+interface OpenTransaction {
   tx: SqlExecutor;
   commit: () => void;
   /** It does not throw, and does nothing after the end. */
@@ -147,7 +150,7 @@ export interface OpenTransaction {
 }
 
 /** Starts a transaction. Until it ends, the call cannot use the connection outside it. */
-export function beginTransaction(run: Run, connection: string): OpenTransaction {
+function beginTransaction(run: Run, connection: string): OpenTransaction {
   const { transaction } = run("sql.begin", { connection, scoped: true }) as { transaction: string };
   const target = { connection, transaction };
   return {

@@ -21,6 +21,7 @@ const (
 	entryModule    = "entry"
 	sdkModule      = "@signalbox/sdk"
 	testModule     = "@signalbox/sdk/test"
+	modelFile      = "integration.yaml"
 )
 
 // banner begins every bundle. Its first line is empty: the SDK is one line, so
@@ -165,6 +166,9 @@ func (b *bundler) resolveFile(name, written string) (api.OnResolveResult, error)
 		candidates = append(candidates, stem+".mts")
 	}
 	candidates = append(candidates, path.Join(name, "index.ts"), path.Join(name, "index.js"))
+	if _, isCompiled := b.src.Files[engine.ModelModule]; isCompiled && name == modelFile {
+		candidates = []string{engine.ModelModule}
+	}
 	for _, c := range candidates {
 		if _, ok := b.src.Files[c]; ok {
 			return api.OnResolveResult{Path: c, Namespace: namespaceFiles}, nil
@@ -192,6 +196,9 @@ func (b *bundler) load(a api.OnLoadArgs) (api.OnLoadResult, error) {
 		return b.loadDependency(a.Path), nil
 	}
 	text := string(b.src.Files[a.Path])
+	if a.Path == engine.ModelModule {
+		text += "\nexport default " + quote(string(b.src.Files[modelFile])) + ";"
+	}
 	loader := api.LoaderTS
 	switch ext := path.Ext(a.Path); {
 	case engine.IsScript(a.Path) && strings.HasSuffix(ext, "js"):

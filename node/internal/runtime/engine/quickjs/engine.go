@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
 )
@@ -34,6 +35,9 @@ type Config struct {
 	RecycleAfter int           // calls after which a machine is replaced; 0 means 10,000
 	LoadTimeout  time.Duration // longest time that the top level of a package may run; 0 means 30s
 	StuckAfter   time.Duration // from the deadline until a script that cannot be interrupted is left behind; 0 means 2s
+
+	// Models compiles the integration.yaml that a package imports. Without it, such a package cannot be loaded.
+	Models pipeline.Loader
 }
 
 func (c Config) withDefaults() Config {
@@ -123,7 +127,7 @@ func (e *Engine) newMachineOf(size int64) (*machine, error) {
 	if !e.reserve(size) && !e.makeRoom(size) {
 		return nil, errTooMany
 	}
-	return start(limits{memory: e.cfg.MemoryPerVM, stack: e.cfg.StackSize, grace: e.cfg.StuckAfter}, func(err error) {
+	return start(limits{memory: e.cfg.MemoryPerVM, stack: e.cfg.StackSize, grace: e.cfg.StuckAfter}, e.cfg.Models, func(err error) {
 		e.release(size)
 		if err != nil {
 			e.log.Error("virtual machine leaked memory", slog.Any("error", err))

@@ -13,6 +13,8 @@ import (
 	"modernc.org/quickjs"
 
 	"signalbox.internal/node/internal/runtime/engine/quickjs/directjson"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/script"
 )
 
 const (
@@ -65,7 +67,7 @@ type machine struct {
 	run     quickjs.Value // touched by jobs only
 	settled quickjs.Value // touched by jobs only
 
-	conversions conversions
+	pipeline *script.Bridge
 
 	rejections *rejections
 	codec      *directjson.Codec
@@ -75,7 +77,7 @@ type machine struct {
 
 // start makes a machine; closed is called when its goroutine has ended, with the
 // error when its memory could not be freed.
-func start(l limits, closed func(error)) (*machine, error) {
+func start(l limits, load pipeline.Loader, closed func(error)) (*machine, error) {
 	m := &machine{limits: l, jobs: make(chan func() error), done: make(chan error, 1), ended: make(chan struct{}), fresh: true}
 	vm, err := quickjs.NewVM()
 	if err != nil {
@@ -87,6 +89,7 @@ func start(l limits, closed func(error)) (*machine, error) {
 		return nil, err
 	}
 	m.vm, m.codec = vm, directjson.New(vm)
+	m.pipeline = script.New(load, topLevel)
 	m.codec.Accelerate()
 	if err := m.registerDirect(); err != nil {
 		closed(vm.Close())
@@ -104,7 +107,9 @@ func start(l limits, closed func(error)) (*machine, error) {
 func (m *machine) loop() error {
 	debug.SetPanicOnFault(true) // a wild pointer in the engine becomes a panic of its job
 	for job := range m.jobs {
-		m.done <- guarded(job)
+		err := guarded(job)
+		m.pipeline.Reset(topLevel)
+		m.done <- err
 	}
 	return guarded(func() error {
 		m.rejections.reset()
@@ -140,6 +145,7 @@ func (m *machine) do(ctx context.Context, job func() error) error {
 	if err, ok := m.stop(m.limits.grace, interruptEvery); ok {
 		return err
 	}
+	m.pipeline.Abandon()
 	return errStuck
 }
 

@@ -58,6 +58,7 @@ func (t *task) run(m *machine) (string, error) {
 	}
 	defer input.Free()
 	t.machine, m.settle = m, t.runningHost()
+	m.pipeline.Reset(t)
 	answer, err := m.perform(t.name, t.call.CID, t.call.Channel, input)
 	t.digits, m.digits = m.digits, digits{}
 	t.result, m.result = m.result, nil

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/internal/runtime/pipeline"
 )
 
 // bench is what the script of one test has of the node.
@@ -16,7 +17,9 @@ type bench struct {
 	over    atomic.Bool // the test was given up; its script may still run
 }
 
+// bench prepares an idle machine for its next job.
 func (s *suite) bench(ctx context.Context, m *machine, deadline time.Time) *bench {
+	m.pipeline.Reset(outsideCall{&pipeline.Environment{Context: ctx, Blobs: s.blobs}})
 	return &bench{ctx: ctx, machine: m, TestHost: engine.TestHost{Library: s.engine.library, Blobs: s.blobs, Databases: &s.scratch, Floats: true, Deadline: deadline}}
 }
 

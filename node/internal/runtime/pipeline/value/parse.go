@@ -42,7 +42,8 @@ func (p *Parser) Parse(text string) (any, error) {
 	return p.ParseValid(text), nil
 }
 
-// ParseValid reads JSON that is known to be valid and of limited depth.
+// ParseValid reads JSON that is known to be valid and of limited depth. It also reads undefined, NaN, the infinities,
+// and a [Date] as D before its text.
 func (p *Parser) ParseValid(text string) any {
 	p.text, p.at = text, 0
 	return p.value()
@@ -75,12 +76,33 @@ func (p *Parser) value() any {
 	case 'n':
 		p.at += len("null")
 		return Null
+	case 'u', 'D', 'N', 'I':
+		return p.extension()
+	}
+	if strings.HasPrefix(p.text[p.at:], "-I") {
+		return p.extension()
 	}
 	start := p.at
 	for p.at < len(p.text) && isNumberPart(p.text[p.at]) {
 		p.at++
 	}
 	return NumberOf(p.text[start:p.at])
+}
+
+// extension reads what a script sends in addition to JSON.
+func (p *Parser) extension() any {
+	for _, word := range []Number{"NaN", "Infinity", "-Infinity"} {
+		if strings.HasPrefix(p.text[p.at:], string(word)) {
+			p.at += len(word)
+			return word
+		}
+	}
+	if p.text[p.at] == 'D' {
+		p.at++
+		return Date(p.string())
+	}
+	p.at += len("undefined")
+	return nil
 }
 
 func isNumberPart(b byte) bool {

@@ -1,55 +1,83 @@
-// The target that sends HL7 messages over a TCP connection.
-import { type Ctx, type Hl7Message, ServiceError } from "@signalbox/sdk";
-import { conceal, shown } from "./confidential";
-import { Incomplete, Invalid } from "./errors";
-import { bytesOf, type Hl7Completion, withControlID, withSetIDs } from "./hl7output";
-import { encodable } from "./hl7patch";
-import { showHl7 } from "./hl7preview";
-import { withIntent } from "./intent";
-import { detailsOf, unsendable } from "./refusal";
-import type { Data, Writer } from "./types";
+// Reads and changes HL7 messages. The node gets a whole message only once, and for a field only the segments that matter.
+import type { Hl7Message } from "@signalbox/sdk";
+import { withSegments } from "./bridge";
+import { type Position, position, positioned } from "./segments";
+import type { Hl7PatchOptions } from "./targetoptions";
+import type { Data, Meta } from "./types";
+import { compute, configured, type FieldPath } from "./values";
 
-/** The settings of an HL7 target. */
-export interface Hl7TargetOptions extends Hl7Completion {
-  connection: string;
-  /** With `wait`, a message without an acknowledgement is an unknown outcome, and is not repeated. */
-  onNoAck?: "retry" | "wait";
+const positionOf = (from: Data): Position | undefined => from?.[position];
+
+function segmentsOf(from: Data): Data[] | undefined {
+  const segments = (positionOf(from) ?? from)?.segments;
+  return Array.isArray(segments) ? segments : undefined;
 }
 
-/** The codes with which a receiver rejects this message. AR and CE also report its own failures, so they are retried. */
-const finalCodes = ["AE", "CR"];
+/** Runs a function that needs the whole message of an element. */
+const withMessage = (name: string, segments: Data[], from: object, argument: unknown): Data =>
+  withSegments(segments, (unsent) => compute(name, { ...from, segments: unsent }, argument));
 
-/** The receiver has stored the message, but its second acknowledgement is missing. */
-const statusUnconfirmed = 424;
-
-/** Returns the error that rejects the record, or the given one if another attempt can succeed. */
-function classify(connection: string, id: string, error: unknown): unknown {
-  if (!ServiceError.is(error)) return error;
-  const { outcome, code, text, retryable } = detailsOf(error);
-  if (outcome === "unknown" && error.code === "outgoing_failed") {
-    return new Incomplete(id, `${connection}: the receiver did not acknowledge the message, so it may have it; check there, then settle or release the unknown outcome`);
-  }
-  if (finalCodes.includes(code) && !retryable) return new Invalid(`${connection}: the receiver rejected the message with ${code}: ${text ? shown(text) : "no reason given"}`);
-  return unsendable(error) || error.status === statusUnconfirmed ? new Invalid(conceal(error).message) : error;
+function findSegments(segments: Data[], from: object, name: string): Data[] {
+  const indexes: number[] = withMessage("hl7Segments", segments, from, name);
+  return indexes.map((index) => positioned(segments[index], segments, index));
 }
 
-function send(ctx: Ctx, { connection, onNoAck, setIDs, declareCharset }: Hl7TargetOptions, result: Hl7Message, key: string): void {
-  const message = withSetIDs(result.segments[0]?.MSH?.[10] ? result : withControlID(result, key), setIDs);
-  const id = `${key}@signalbox.invalid`;
-  const internal = { of_target: true, ...(onNoAck === "wait" && { outcome_key: id }) };
-  try {
-    ctx.conn.tcp(connection).hl7({ message, ...(declareCharset && { declareCharset }), ...internal });
-  } catch (error) {
-    throw classify(connection, id, error);
-  }
+const byMessage = new WeakMap<Data[], Map<string, Data[]>>();
+
+/** The segments with a name. `from` is a message, or an element of an earlier result. */
+export function hl7Segments(from: Data, name: string): Data[] {
+  const [own, segments] = [positionOf(from), segmentsOf(from)];
+  if (segments === undefined) return compute("hl7Segments", { from }, name);
+  if (own) return Object.hasOwn(segments[own.index], name) ? [from] : findSegments(segments, { from: {}, index: own.index }, name);
+  const byName = byMessage.get(segments) ?? new Map<string, Data[]>();
+  if (!byName.has(name)) byMessage.set(segments, byName.set(name, findSegments(segments, { isMessage: true }, name)));
+  return byName.get(name)!;
 }
 
-/** Sends each result, a parsed message, and waits for its acknowledgement. An empty MSH-10 is derived from the idempotency key. */
-export const toHl7 = (options: Hl7TargetOptions): Writer => withIntent({
-  kind: "request",
-  check(message: Data) {
-    if (!message[encodable]) bytesOf(message);
-  },
-  show: (message: Data) => showHl7(message, options),
-  start: ({ ctx }) => (message: Hl7Message, key: string) => { send(ctx, options, message, key); },
-}, { kind: "hl7", settings: { connection: options.connection, on_no_ack: options.onNoAck ?? "retry" } });
+/** Returns a message that has only the header, and the segments that a path can name. */
+function narrowed(from: Data, path: string): Data {
+  const segments = segmentsOf(from);
+  if (segments === undefined) return from;
+  const name = path.slice(0, 3);
+  const found = hl7Segments(path[3] === "[" ? { segments } : from, name);
+  return { segments: name === "MSH" || !segments[0]?.MSH ? found : [segments[0], ...found] };
+}
+
+/** The only segment with a name, or else an empty message. It rejects the record if there are several. */
+export function hl7Segment(from: Data, name: string): Data {
+  const found = hl7Segments(from, name);
+  return found.length === 1 ? found[0] : compute("hl7Segment", { segments: found }, name);
+}
+
+/** Reads a whole field, or a part such as PID-5.1. The occurrence in OBX[2]-5 counts from the start of the message. */
+export const hl7Field = (from: Data, path: string, retainsSpaces = false): string | undefined => compute("hl7Field", narrowed(from, path), path, retainsSpaces);
+
+/** Like hl7Field, but retains the repetitions, components, escape sequences and spaces. */
+export const hl7Copy = (from: Data, path: string): unknown => compute("hl7Copy", narrowed(from, path), path);
+
+/** Returns the state of an HL7 field. It is absent if its segment is, and nil if it or an enclosing part is "". */
+export const hl7State = (from: Data, path: string): Data => compute("hl7State", narrowed(from, path), path);
+
+/**
+ * Returns an element for each repetition of a field, such as PID-3 or OBX[2]-5, that is not empty. An element is a copy
+ * of `from`, so other fields can be read from it. Its $repetition is the path of its own value, such as PID-3[2].
+ */
+export function hl7Repetitions(from: Data, field: string): Data[] {
+  const elements: Data[] = compute("hl7Repetitions", narrowed(from, field), field);
+  return elements.map(({ $repetition }) => ({ ...from, $repetition }));
+}
+
+/** Like valuesAt for an HL7 message. */
+export function hl7Values(from: Data, path: FieldPath): Data[] {
+  const own = positionOf(from);
+  return own ? withMessage("hl7Values", own.segments, { from, index: own.index }, path) : compute("hl7Values", { from }, path);
+}
+
+/** New values by path; undefined changes nothing. */
+type Values = { readonly [path: string]: unknown };
+
+/**
+ * Returns the function that builds a target's message. A key of its `values` is a path, or the name of a segment whose
+ * occurrences all change. A message from an example gets the run's time, and an empty MSH-10 for the writer to fill.
+ */
+export const hl7Patch = (options: Hl7PatchOptions = {}): ((record: Data, values: Values, meta: Meta) => Hl7Message) => configured("hl7Patch", options);

@@ -1,10 +1,7 @@
 import type { Ctx, SqlExecutor } from "@signalbox/sdk";
-import type { ComparedField } from "./changed";
-import type { KeyCollation } from "./collation";
 import type { ShapeChanged } from "./errors";
-import type { LookupLog } from "./lookuplog";
-import type { Mirroring } from "./mirror";
-import type { Records } from "./node";
+import type { KeyCollation, LookupLog, Mirroring } from "./internals";
+import type { ComparedField } from "./sourceoptions";
 
 /** A record, whose shape is known only at run time. */
 export type Data = any;
@@ -47,7 +44,6 @@ export interface RunInfo {
   readonly preview: boolean;
   /** It is not a preview, but starts no writer either. */
   readonly rehearsal?: boolean;
-  readonly records: Records;
   /** The node remembers keys between runs. It does not in a preview, a trial or a test. */
   readonly remembers?: boolean | undefined;
   /** The integration explicitly accepts input without records. */
@@ -117,7 +113,7 @@ export interface Source {
 export type Transform = ((record: Data, meta: Meta) => Data) & {
   /** Receives each record of a batch first. The transform is then called with the same records, in the same order. */
   announce?: (record: Data, meta: Meta) => void;
-  /** Transforms a batch in the node, if it can. A result is null for a skipped record, and undefined for one that needs a call. */
+  /** It is not called. */
   evaluate?: (records: Data[]) => Data[] | undefined;
   /** Runs after each batch. It throws Invalid to fail the run before the batch is written. */
   verify?: () => void;

@@ -43,8 +43,6 @@ type Codec struct {
 	values []value  // members of the objects that are being parsed
 	units  []uint16 // scratch space for a string
 	text   []byte   // scratch space for Stringify
-
-	conversions conversions
 }
 
 // heap allocates and frees the values of one VM.

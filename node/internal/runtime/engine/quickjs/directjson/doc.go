@@ -1,6 +1,5 @@
 // Package directjson converts between JSON and the values of a QuickJS virtual machine in Go,
 // without JSON.parse and JSON.stringify. It handles plain data only and declines everything
-// else without side effects, so the caller can fall back to those functions. It also has what else
-// depends on the same memory layout: the fast paths of built-in functions, the native conversions of
-// integrations, and the evaluation of their formulas for a batch.
+// else without side effects, so the caller can fall back to those functions. It also has the fast paths of
+// built-in functions, which depend on the same memory layout.
 package directjson

@@ -30,11 +30,18 @@ const (
 //   - toJSON, enumerable getters, lone surrogates and extreme powers of two;
 //   - keys that consist of digits, unless they are integers below 2³¹ without a leading zero;
 //   - nesting deeper than 200 levels, and text longer than 16 MiB or than the VM's free memory.
-func (c *Codec) Stringify(v quickjs.Value) (text []byte, ok bool) {
+func (c *Codec) Stringify(v quickjs.Value) (text []byte, ok bool) { return c.stringify(v, false) }
+
+// StringifyWithUndefined is like [Codec.Stringify], but writes undefined as that word, also in an object.
+func (c *Codec) StringifyWithUndefined(v quickjs.Value) (text []byte, ok bool) {
+	return c.stringify(v, true)
+}
+
+func (c *Codec) stringify(v quickjs.Value, withUndefined bool) (text []byte, ok bool) {
 	if c.vm == nil {
 		return nil, false
 	}
-	w := writer{Codec: c, out: c.text[:0], limit: int(min(c.available(), maxWork))}
+	w := writer{Codec: c, out: c.text[:0], limit: int(min(c.available(), maxWork)), withUndefined: withUndefined}
 	ok = w.value(unwrap(v), 0) && len(w.out) <= w.limit
 	if cap(w.out) > maxScratch {
 		return w.out, ok
@@ -52,6 +59,8 @@ type writer struct {
 	out   []byte
 	limit int        // of len(out); reduced by work that writes nothing
 	plain [2]uintptr // the prototypes of objects and of arrays that were last found to have no toJSON
+
+	withUndefined bool
 }
 
 func (w *writer) value(v value, depth int) bool {
@@ -76,7 +85,11 @@ func (w *writer) value(v value, depth int) bool {
 	case lib.EJS_TAG_BOOL:
 		w.out = strconv.AppendBool(w.out, uint32(v.Fu.Fuint641) != 0)
 	case lib.EJS_TAG_NULL, lib.EJS_TAG_UNDEFINED:
-		w.out = append(w.out, "null"...)
+		word := "null"
+		if w.withUndefined && int32(v.Ftag) == lib.EJS_TAG_UNDEFINED {
+			word = "undefined"
+		}
+		w.out = append(w.out, word...)
 	case lib.EJS_TAG_OBJECT:
 		o := at[lib.TJSObject](address(v))
 		if o.Fclass_id == lib.EJS_CLASS_ARRAY {
@@ -179,7 +192,7 @@ func (w *writer) object(o *lib.TJSObject, depth int) bool {
 		if isListed && flags&lib.MJS_PROP_TMASK != 0 {
 			return false
 		}
-		if !isListed || values[i].Ftag == lib.EJS_TAG_UNDEFINED {
+		if !isListed || values[i].Ftag == lib.EJS_TAG_UNDEFINED && !w.withUndefined {
 			w.limit--
 			continue
 		}

@@ -2,11 +2,7 @@
 
 package directjson
 
-import (
-	"modernc.org/quickjs"
-
-	"signalbox.internal/node/internal/runtime/pipeline/convert"
-)
+import "modernc.org/quickjs"
 
 // Codec declines every conversion on this architecture.
 type Codec struct{}
@@ -26,13 +22,8 @@ func (*Codec) Stringify(quickjs.Value) (text []byte, ok bool) { return nil, fals
 // ParseExact declines.
 func (*Codec) ParseExact([]byte) (quickjs.Value, bool) { return quickjs.UndefinedValue, false }
 
-// Conversion returns general, which gives the same results more slowly.
-func (*Codec) Conversion(_ uint16, _ convert.Function, _ int, general quickjs.Value) quickjs.Value {
-	return general.Dup()
-}
-
-// Evaluate declines.
-func (*Codec) Evaluate(_, _ quickjs.Value, _ string) quickjs.Value { return quickjs.UndefinedValue }
+// StringifyWithUndefined declines.
+func (*Codec) StringifyWithUndefined(quickjs.Value) (text []byte, ok bool) { return nil, false }
 
 // Accelerate does nothing.
 func (*Codec) Accelerate() {}
