@@ -1,5 +1,5 @@
 // Package editor makes the decisions behind the integration editor: it proposes settings and fields, previews a
-// model by running its generated code, and computes what saving changes. It stores nothing.
+// model by running it, and computes what saving changes. It stores nothing.
 package editor
 
 import (

@@ -9,15 +9,15 @@ import (
 	"signalbox.internal/node/internal/runtime/pipeline/direct"
 )
 
-// Direct returns the services of a package that runs from its YAML, or nil if it needs a script: for an expression, or
-// for further services.
+// Direct returns the services of a package that runs from its YAML, or nil if it needs a script: for an expression,
+// for edited code, or for further services.
 func Direct(files map[string][]byte, result generate.Result) (services []engine.DirectService) {
 	for name := range files {
 		if engine.IsScriptEntry(name) && !slices.Contains(runtimeFiles, name) {
 			return nil
 		}
 	}
-	if result.Expressions > 0 {
+	if result.Expressions > 0 || IsEdited(files) {
 		return nil
 	}
 	programs := direct.New(generate.Load, result.Description)

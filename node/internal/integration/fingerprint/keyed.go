@@ -33,7 +33,7 @@ func KeyedTargets(m model.Model) (k Keyed) {
 	return k
 }
 
-// hasKey corresponds to resourceOf in the SDK.
+// hasKey corresponds to resourceOf in runtime/pipeline/target/http.
 func hasKey(t model.Target) bool {
 	if t.HTTP == nil || !t.Overwrites() {
 		return t.Overwrites()

@@ -17,6 +17,8 @@ import (
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 const integrationFile, mainFile = IntegrationFile, MainFile
@@ -92,7 +94,7 @@ test("results", () => {
 
 // TestGeneratedCode runs each case's records through its code, and runs the generated tests.
 func TestGeneratedCode(t *testing.T) {
-	e, err := quickjs.New(quickjs.Config{LoadTimeout: time.Minute})
+	e, err := quickjs.New(quickjs.Config{Models: Load, LoadTimeout: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}

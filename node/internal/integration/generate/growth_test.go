@@ -84,7 +84,7 @@ test("preview", () => {
 func TestLinearGrowth(t *testing.T) {
 	testkit.Sequential(t)
 	const maxGrowth, maxAllocated = 3, 96 << 20
-	e, err := quickjs.New(quickjs.Config{LoadTimeout: testkit.Patience, MemoryPerVM: 32 << 20})
+	e, err := quickjs.New(quickjs.Config{Models: Load, LoadTimeout: testkit.Patience, MemoryPerVM: 32 << 20})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -2,6 +2,7 @@ package generate_test
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"context"
 	"encoding/json"
@@ -25,9 +26,11 @@ import (
 	"signalbox.internal/node/internal/connector/connectortest"
 	httpconnector "signalbox.internal/node/internal/connector/http"
 	"signalbox.internal/node/internal/connector/sql"
+	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/integration/generate"
-	"signalbox.internal/node/internal/payload/recordops"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/service"
 )
 
@@ -41,7 +44,7 @@ const maxDifferences = 10 // per section
 func TestRecordedIntegrations(t *testing.T) {
 	testkit.Sequential(t)
 	testkit.NoRerun(t)
-	engine, err := quickjs.New(quickjs.Config{Log: slog.New(slog.DiscardHandler), LoadTimeout: testkit.Patience})
+	engine, err := quickjs.New(quickjs.Config{Models: generate.Load, Log: slog.New(slog.DiscardHandler), LoadTimeout: testkit.Patience})
 	must(t, err)
 	t.Cleanup(engine.Close)
 	for name := range strings.FieldsSeq("insert upsert lookups totals rows requests") {
@@ -77,12 +80,7 @@ type sections map[string][]string
 type recorder struct {
 	mu       sync.Mutex
 	sections sections
-	intended []markList // those of the commit that is under way
-}
-
-type markList struct {
-	Scope string
-	IDs   []string
+	intended []store.Marks // those of the commit that is under way
 }
 
 func (r *recorder) add(section string, lines ...string) {
@@ -91,33 +89,18 @@ func (r *recorder) add(section string, lines ...string) {
 	r.sections[section] = append(r.sections[section], lines...)
 }
 
-func (r *recorder) operations() map[string]service.Operation {
-	returning := func(result any) service.Operation {
-		return func(context.Context, *service.Call, json.RawMessage) (any, error) { return result, nil }
+func (r *recorder) store(context.Context, *service.Call) store.Store {
+	begin := func(store.Start) (store.Begun, error) {
+		return store.Begun{Run: "run", Time: "2027-03-01T00:00:00Z"}, nil
 	}
-	return map[string]service.Operation{
-		"integration.begin":      returning(map[string]string{"run": "run", "time": "2027-03-01T00:00:00Z"}),
-		"integration.checkTable": returning(nil),
-		"integration.commit":     r.commit,
-	}
+	return store.Transient{OnBegin: begin, OnCommit: r.commit}
 }
 
-func (r *recorder) commit(_ context.Context, _ *service.Call, args json.RawMessage) (any, error) {
-	var in struct {
-		Marks  []markList
-		Intent struct {
-			State string
-			Marks []markList
-		}
-		Rejected []map[string]json.RawMessage
-	}
-	if err := json.Unmarshal(args, &in); err != nil {
-		return nil, err
-	}
-	switch in.Intent.State {
-	case "open":
-		r.intended = in.Intent.Marks
-	case "committed":
+func (r *recorder) commit(in store.Commit) error {
+	switch intent := cmp.Or(in.Intent, &store.Intent{}); intent.State {
+	case store.IntentOpen:
+		r.intended = intent.Marks
+	case store.IntentCommitted:
 		in.Marks = slices.Concat(r.intended, in.Marks)
 	}
 	for _, marks := range in.Marks {
@@ -126,14 +109,27 @@ func (r *recorder) commit(_ context.Context, _ *service.Call, args json.RawMessa
 		}
 	}
 	for _, rejection := range in.Rejected {
-		text, err := json.Marshal(rejection)
+		rejection.Code, rejection.Params = "", nil // the release had neither
+		line, err := value.Marshal(rejection)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		// The release's stored targets lack this flag, which is how a later run recognizes them.
-		r.add("rejections", strings.ReplaceAll(string(text), `"sendsNulls":true,`, ""))
+		r.add("rejections", strings.ReplaceAll(string(line), `"sendsNulls":true,`, ""))
 	}
-	return nil, nil
+	return nil
+}
+
+// sortKeys makes the lines of JSON independent of the order of their outermost fields.
+func sortKeys(t *testing.T, lines []string) {
+	t.Helper()
+	for i, line := range lines {
+		var fields map[string]json.RawMessage
+		must(t, json.Unmarshal([]byte(line), &fields))
+		text, err := json.Marshal(fields)
+		must(t, err)
+		lines[i] = string(text)
+	}
 }
 
 func (r *recorder) serve(w http.ResponseWriter, request *http.Request) {
@@ -171,14 +167,15 @@ func runRecorded(t *testing.T, engine *quickjs.Engine, path string) sections {
 	for statement := range strings.Lines(string(archive.Files[1].Data)) {
 		execute("sql.exec", statement)
 	}
-	host, err := service.NewHost(connections.Operations(), recordops.Operations(t.TempDir()), r.operations())
+	host, err := service.NewHost(connections.Operations())
 	must(t, err)
 
 	name := generate.ServiceName(m)
 	registry := deployGenerated(t, engine, name, generated.Files)
-	invoker := service.NewInvoker(service.Config{Registry: registry, Host: host, Log: slog.New(slog.DiscardHandler), Timeout: time.Hour})
+	invoker := service.NewInvoker(service.Config{Registry: registry, Host: host.With(store.Provider(r.store)), Log: slog.New(slog.DiscardHandler), Timeout: time.Hour})
 	counts, err := invoker.Invoke(t.Context(), &service.Call{Service: name, Input: seededInput(m.Source.Format), Message: &service.Message{ID: "m"}})
 	must(t, err)
+	sortKeys(t, r.sections["rejections"])
 	r.add("counts", string(counts))
 
 	var table struct{ Rows []json.RawMessage }
@@ -195,6 +192,8 @@ func deployGenerated(t *testing.T, engine *quickjs.Engine, name string, files ma
 	for path, text := range files {
 		source.Files[path] = []byte(text)
 	}
+	code := effective.Code(source.Files)
+	source.Files, source.Direct = code.Over(source.Files), code.Direct
 	module, err := engine.Load(t.Context(), source)
 	must(t, err)
 	prepared, err := service.Prepare(module)

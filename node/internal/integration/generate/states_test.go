@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 func TestNullInYAML(t *testing.T) {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 func TestOmitsColumnsCopiedBack(t *testing.T) {

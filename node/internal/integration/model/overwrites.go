@@ -7,7 +7,7 @@ import (
 )
 
 // Overwrites reports whether a record can replace an earlier one with its key, so that the order of inputs matters. It
-// corresponds to overwrites in the SDK.
+// must agree with what the loop reports to its store.
 func (m Model) Overwrites() bool {
 	return m.ChangedStep() != nil || slices.ContainsFunc(m.Targets, Target.Overwrites)
 }

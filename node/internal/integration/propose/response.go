@@ -12,7 +12,7 @@ import (
 	"signalbox.internal/odb/textfile"
 )
 
-// Response returns the body that an example of a response stands for, as JSON, and its fields. Like the SDK, it puts a
+// Response returns the body that an example of a response stands for, as JSON, and its fields. Like a run, it puts a
 // body that is not an object into the field value. A field that is empty in the example is optional.
 func Response(example string, isSOAP bool) (body string, fields []model.SourceField, err error) {
 	document, err := parseResponse(strings.TrimSpace(textfile.TrimMark(example)), isSOAP)
