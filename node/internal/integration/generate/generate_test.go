@@ -243,6 +243,14 @@ func TestReference(t *testing.T) {
 	if problems := Validate(mustParse(t, example)); len(problems) > 0 {
 		t.Errorf("the example has problems: %v", problems)
 	}
+	parts, _ := filepath.Glob("../../../../docs/reference/builder/*.md")
+	for _, path := range parts {
+		part, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		page = append(page, part...)
+	}
 	names := mapped(Ops(), func(op model.Op) string { return op.Name })
 	seen := map[reflect.Type]bool{}
 	var collect func(reflect.Type)

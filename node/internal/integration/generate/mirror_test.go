@@ -3,7 +3,6 @@ package generate
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"testing"
 
 	"signalbox.internal/node/internal/integration/model"
@@ -72,7 +71,7 @@ func TestMirrorMapsUnchangedRecords(t *testing.T) {
   steps: [{name: early, compute: b}, {changed: {key: [a, b]}}, {name: later, compute: b}],
   targets: [{name: o, connection: api, http: {method: POST}, response: r, fields: [{to: json.a, value: a}]},
     {name: t, connection: c, sql: {driver: sqlite, table: t, key: a, mode: mirror}, fields: [{to: a, value: a}, {to: b, value: `+value+`}]}]}`))
-		maps := strings.Contains(r.Files[integrationFile], "mapsUnchanged: true")
+		maps := mustLoad(t, r).Targets[1].MapsUnchanged
 		warns := slices.ContainsFunc(r.Problems, func(p model.Problem) bool { return p.Code == "mirror_repeats" })
 		if !Valid(r.Problems) || maps != want.maps || warns != want.warns {
 			t.Errorf("%s: got mapsUnchanged %t and %v, want %+v", value, maps, r.Problems, want)
@@ -84,7 +83,7 @@ func TestMirrorMapsUnchangedRecords(t *testing.T) {
 func TestMirrorKeyNamesTheStepsThatItNeeds(t *testing.T) {
 	r := Generate(mustParse(t, `{name: a, source: {job: {interval: 1h}}, steps: [{name: k, compute: {op: upper, args: a}}, {name: l, compute: b}],
   targets: [{name: t, connection: c, sql: {driver: sqlite, table: t, key: a, mode: mirror}, fields: [{to: a, value: {from: $k, default: x}}, {to: b, value: $l}]}]}`))
-	if code := r.Files[integrationFile]; !Valid(r.Problems) || !strings.Contains(code, "steps: 1") {
-		t.Errorf("got %v and\n%s\nwant a key that needs one step", r.Problems, code)
+	if steps := mustLoad(t, r).Targets[0].Mirroring().Steps; !Valid(r.Problems) || steps != 1 {
+		t.Errorf("got %v and a key that needs %d steps, want one", r.Problems, steps)
 	}
 }

@@ -195,6 +195,13 @@ func (r *report) upTo(at string, n, limit int) int {
 	return n
 }
 
-func among(value, choices string) bool { return slices.Contains(strings.Split(choices, ", "), value) }
+func among(value, choices string) bool {
+	for choice := range strings.SplitSeq(choices, ", ") {
+		if choice == value {
+			return true
+		}
+	}
+	return false
+}
 
 func index(at string, i int) string { return at + "." + strconv.Itoa(i) }

@@ -6,6 +6,8 @@ import (
 	"compress/gzip"
 	"context"
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"flag"
 	"fmt"
 	"io"
@@ -60,6 +62,8 @@ func TestRecordedIntegrations(t *testing.T) {
 				slices.Sort(got["table"])
 				slices.Sort(want["table"])
 			}
+			normalizeRejections(t, got["rejections"])
+			normalizeRejections(t, want["rejections"])
 			compareSections(t, got, want)
 		})
 	}
@@ -114,19 +118,23 @@ func (r *recorder) commit(in store.Commit) error {
 		if err != nil {
 			return err
 		}
-		// The release's stored targets lack this flag, which is how a later run recognizes them.
-		r.add("rejections", strings.ReplaceAll(string(line), `"sendsNulls":true,`, ""))
+		r.add("rejections", string(line))
 	}
 	return nil
 }
 
-// sortKeys makes the lines of JSON independent of the order of their outermost fields.
-func sortKeys(t *testing.T, lines []string) {
+// normalizeRejections removes the differences that have no meaning: the order of the keys outside the record, and a
+// flag that is false. It also removes sendsNulls, by whose absence a run recognizes the release's targets.
+func normalizeRejections(t *testing.T, lines []string) {
 	t.Helper()
+	flags := strings.NewReplacer(`,"sendsNulls":true`, "", `,"used":false`, "")
 	for i, line := range lines {
-		var fields map[string]json.RawMessage
-		must(t, json.Unmarshal([]byte(line), &fields))
-		text, err := json.Marshal(fields)
+		var rejection struct {
+			State  any                       `json:"state"`
+			Others map[string]jsontext.Value `json:",embed"`
+		}
+		must(t, jsonv2.Unmarshal([]byte(flags.Replace(line)), &rejection))
+		text, err := jsonv2.Marshal(rejection, jsonv2.Deterministic(true))
 		must(t, err)
 		lines[i] = string(text)
 	}
@@ -175,7 +183,6 @@ func runRecorded(t *testing.T, engine *quickjs.Engine, path string) sections {
 	invoker := service.NewInvoker(service.Config{Registry: registry, Host: host.With(store.Provider(r.store)), Log: slog.New(slog.DiscardHandler), Timeout: time.Hour})
 	counts, err := invoker.Invoke(t.Context(), &service.Call{Service: name, Input: seededInput(m.Source.Format), Message: &service.Message{ID: "m"}})
 	must(t, err)
-	sortKeys(t, r.sections["rejections"])
 	r.add("counts", string(counts))
 
 	var table struct{ Rows []json.RawMessage }
