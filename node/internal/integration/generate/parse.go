@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"go.yaml.in/yaml/v4"
 
@@ -311,11 +312,21 @@ func destination(key *yaml.Node, v reflect.Value) (reflect.Value, error) {
 	return v, errorAt(key, "unknown key %.60q; check its indentation, or use one of %s", key.Value, strings.Join(names, ", "))
 }
 
-func keysOf(t reflect.Type) (names []string) {
+// keysByType caches [keysOf], because reading the tags costs more than decoding a field.
+var keysByType sync.Map
+
+// keysOf returns the keys of a struct's fields. The result is read-only.
+func keysOf(t reflect.Type) []string {
+	cached, _ := keysByType.Load(t)
+	names, ok := cached.([]string)
+	if ok {
+		return names
+	}
 	for f := range t.Fields() {
 		if name, _, _ := strings.Cut(f.Tag.Get("json"), ","); name != "-" { // such fields are last, so the indexes match
 			names = append(names, name)
 		}
 	}
+	keysByType.Store(t, names)
 	return names
 }
