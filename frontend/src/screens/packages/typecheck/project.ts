@@ -24,9 +24,10 @@ export class Project {
   private files = new Map<string, { text: string; version: number }>()
   private version = 0
 
+  // model.d.ts precedes text.d.ts, because the first pattern that matches integration.yaml applies.
   readonly service = ts.createLanguageService({
     getCompilationSettings: () => options,
-    getScriptFileNames: () => ['/sdk/lib.d.ts', '/sdk/text.d.ts', ...this.scripts()],
+    getScriptFileNames: () => ['/sdk/lib.d.ts', '/sdk/model.d.ts', '/sdk/text.d.ts', ...this.scripts()],
     getScriptVersion: (name) => String(this.files.get(name)?.version),
     getScriptSnapshot: (name) => {
       const file = this.files.get(name)

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"reflect"
 	"sync"
 	"testing"
 	"time"
@@ -18,7 +19,7 @@ import (
 // newEngine starts an engine that the test closes; with nothing special to it, the shared one.
 func newEngine(tb testing.TB, cfg quickjs.Config) *quickjs.Engine {
 	tb.Helper()
-	if cfg == (quickjs.Config{}) {
+	if reflect.ValueOf(cfg).IsZero() {
 		e, err := sharedEngine()
 		if err != nil {
 			tb.Fatal(err)
@@ -88,12 +89,15 @@ type node struct {
 }
 
 // newNode starts a node with an engine; ops are host operations beside the usual ones.
-func newNode(tb testing.TB, cfg quickjs.Config, ops map[string]service.Operation) *node {
+func newNode(tb testing.TB, cfg quickjs.Config, ops map[string]service.Operation, extensions ...any) *node {
 	tb.Helper()
 	e := newEngine(tb, cfg)
 	host, err := service.NewHost(ops)
 	if err != nil {
 		tb.Fatal(err)
+	}
+	for _, extension := range extensions {
+		host = host.With(extension)
 	}
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)

@@ -1,9 +1,7 @@
 package quickjs_test
 
 import (
-	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -11,11 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/tidwall/gjson"
-
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/internal/payload/recordops"
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/service"
 )
 
@@ -60,125 +54,6 @@ export const group = declare("group", {
 });
 export const read = service({ name: "read", handle: (ctx, [options, text]) =>
   run(ctx, blobs.from(text), { name: "read", source: message(options), targets: [{ name: "api", writer: api, map: (r, meta) => [[meta.line, r]] }] }) });`
-
-// world is the ledger, a table, and an API that honors idempotency keys.
-type world struct {
-	*node
-	run      string
-	resend   json.RawMessage
-	marks    map[string]bool
-	targets  map[string]json.RawMessage // by run
-	rejected map[string]gjson.Result
-	commits  []string
-
-	rows, pending, requests []string
-	keys                    map[string]bool
-
-	crashIn int // operations until the node dies; negative means never
-	crashed bool
-
-	intent    gjson.Result // of a transaction without a stored result
-	committed bool         // that transaction has taken effect
-}
-
-func newWorld(t *testing.T) *world {
-	t.Helper()
-	w, ops := &world{}, recordops.Operations(t.TempDir())
-	for name := range strings.FieldsSeq("integration.begin integration.marked integration.commit sql.begin sql.execMany sql.commit sql.rollback file.stat") {
-		ops[name] = func(_ context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
-			w.crashIn--
-			w.crashed = w.crashed || w.crashIn == 0
-			if w.crashed {
-				return nil, errors.New("crashed")
-			}
-			return w.operate(name, gjson.Parse(string(raw))), nil
-		}
-	}
-	w.node = newNode(t, quickjs.Config{}, ops)
-	w.deploy(source(integrations))
-	w.reset()
-	return w
-}
-
-func (w *world) reset() {
-	*w = world{node: w.node, run: "run", marks: map[string]bool{}, rejected: map[string]gjson.Result{}, keys: map[string]bool{}}
-	w.targets = map[string]json.RawMessage{}
-}
-
-func (w *world) operate(name string, args gjson.Result) any {
-	switch name {
-	case "integration.begin":
-		w.endIntent(w.committed) // an operator has checked the table
-		return map[string]any{"run": w.run, "time": "2027-03-01T00:00:00Z", "resumed": len(w.marks) > 0, "resend": w.resend, "targets": w.targets[w.run]}
-	case "integration.marked":
-		found := []int{}
-		for i, id := range args.Get("ids").Array() {
-			if w.marks[w.run+args.Get("scope").Str+id.Str] {
-				found = append(found, i)
-			}
-		}
-		return found
-	case "integration.commit":
-		w.commit(args)
-	case "sql.begin":
-		w.pending = nil
-	case "sql.execMany":
-		for _, key := range args.Get("rows.#.k").Array() {
-			w.pending = append(w.pending, key.Str)
-		}
-	case "sql.commit":
-		w.rows, w.committed = append(w.rows, w.pending...), true
-	case "file.stat":
-		if request := gjson.Parse(args.Get("path").Str); !w.keys[request.Get("key").Str] {
-			w.keys[request.Get("key").Str], w.requests = true, append(w.requests, request.Get("result").Raw)
-		}
-	}
-	return map[string]any{"transaction": "1"}
-}
-
-func (w *world) commit(args gjson.Result) {
-	w.commits = append(w.commits, args.Raw)
-	switch intent := args.Get("intent"); intent.Get("state").Str {
-	case "committed":
-		w.endIntent(true)
-	case "ended":
-		w.endIntent(false)
-	case "open":
-		w.intent, w.committed = intent, false
-	}
-	w.store(args)
-}
-
-func (w *world) endIntent(committed bool) {
-	if committed {
-		w.store(w.intent)
-	}
-	w.intent = gjson.Result{}
-}
-
-func (w *world) store(args gjson.Result) {
-	if targets := args.Get("targets"); targets.Exists() {
-		w.targets[w.run] = json.RawMessage(targets.Raw)
-	}
-	for _, marks := range args.Get("marks").Array() {
-		for _, id := range marks.Get("ids").Array() {
-			w.marks[w.run+marks.Get("scope").Str+id.Str] = true
-		}
-	}
-	for _, one := range args.Get("rejected").Array() {
-		w.rejected[one.Get("id").Str] = one
-	}
-}
-
-func (w *world) deliver(name string, input any) (string, error) {
-	text, err := json.Marshal(input)
-	if err != nil {
-		return "", err
-	}
-	w.crashed = false
-	out, err := w.invoker.Invoke(w.tb.Context(), &service.Call{Service: name, Input: text, Message: &service.Message{ID: "m"}})
-	return string(out), err
-}
 
 // deliverDespiteCrashes varies the names of the targets, and the form of the input, between attempts.
 func (w *world) deliverDespiteCrashes(random *rand.Rand, forms ...any) (string, error) {
@@ -359,13 +234,13 @@ func TestIntegrationFailsTheWholeMessage(t *testing.T) {
 	w := newWorld(t)
 	for _, c := range [][4]string{
 		{"load", "k,v\n1,map\n2,table", "no record is valid (2 rejected)", `"keys":{"k":["2"]}`},
-		{"load", "k,V\n1,ok", `no column "v"`, `"unprocessed":{"k":["1"]}`},
-		{"load", "k,V\n", `no column "v"`, `"missing":["v"]`},
-		{"strict", "k,v\n1,ok\n2,table\n3,ok", "3: violation", `"unprocessed":{"k":["1","3"]}`},
+		{"load", "k,V\n1,ok", `no column "v"`, `"Unprocessed":{"k":["1"]}`},
+		{"load", "k,V\n", `no column "v"`, `"Missing":["v"]`},
+		{"strict", "k,v\n1,ok\n2,table\n3,ok", "3: violation", `"Unprocessed":{"k":["1","3"]}`},
 		{"strict", "k,v\n1,map\n" + strings.Repeat("2,ok\n", 1000) + "9,ok", "2: bad", `"9"`},
-		{"mail", "k,v\n1,ok\n2,ok", "bounced", `"unprocessed":{"k":["1","2"]}`},
+		{"mail", "k,v\n1,ok\n2,ok", "bounced", `"Unprocessed":{"k":["1","2"]}`},
 		{"group", "k,v\n1,1\n1,2,3", "no group was delivered", `"line":3`},
-		{"group", "k,v\n" + strings.Repeat("1,1\n", 10_001), "more than 10,000 records", `"error"`},
+		{"group", "k,v\n" + strings.Repeat("1,1\n", 10_001), "more than 10,000 records", `"Failed":true`},
 	} {
 		w.reset()
 		_, err := w.deliver(c[0], c[1])

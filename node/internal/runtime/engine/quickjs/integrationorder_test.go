@@ -1,9 +1,6 @@
 package quickjs_test
 
 import (
-	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -14,8 +11,6 @@ import (
 	"github.com/tidwall/gjson"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/internal/payload/recordops"
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
 	"signalbox.internal/node/service"
 )
 
@@ -60,18 +55,9 @@ type shop struct {
 
 func newShop(t *testing.T) *shop {
 	t.Helper()
-	s, ops := &shop{world: &world{}}, recordops.Operations(t.TempDir())
-	const names = "integration.begin integration.marked integration.commit file.stat sql.dialect sql.begin sql.query sql.open sql.fetch sql.exec sql.execMany sql.commit sql.rollback"
-	for name := range strings.FieldsSeq(names) {
-		ops[name] = func(_ context.Context, _ *service.Call, raw json.RawMessage) (any, error) {
-			if s.crashIn--; s.crashIn == 0 || s.crashed {
-				s.crashed = true
-				return nil, errors.New("crashed")
-			}
-			return s.operate(name, gjson.ParseBytes(raw)), nil
-		}
-	}
-	s.node = newNode(t, quickjs.Config{}, ops)
+	s := &shop{world: &world{}}
+	const names = "file.stat sql.dialect sql.begin sql.query sql.open sql.fetch sql.exec sql.execMany sql.commit sql.rollback"
+	s.start(t, names, func(name string, args gjson.Result) (any, error) { return s.operate(name, args), nil })
 	s.deploy(source(exports))
 	return s
 }
@@ -106,8 +92,6 @@ func (s *shop) operate(name string, args gjson.Result) any {
 		}
 	case "file.stat":
 		return s.receive(gjson.Parse(args.Get("path").Str))
-	default:
-		return s.world.operate(name, args)
 	}
 	return map[string]any{"transaction": "1"}
 }

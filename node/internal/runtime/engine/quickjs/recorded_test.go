@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -16,8 +17,9 @@ import (
 	"unicode/utf16"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/internal/payload/recordops"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/pipeline/store"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/service"
 )
 
@@ -88,7 +90,7 @@ func TestRecordedConversions(t *testing.T) {
 		for j, got := range outcomes {
 			calls++
 			if got == one.outcomes[j] || isCorrected(one.outcomes[j], got) || countsSpaces(one.function, one.calls[j]) || one.tookNilForValue(j) ||
-				one.rejectedEpoch(j) {
+				one.rejectedEpoch(j) || one.tookJSONForText(j) || withNumbersAsInJSON(one.outcomes[j]) == got && passesOn(one.function) {
 				continue
 			}
 			if differences++; differences <= maxDifferences {
@@ -108,6 +110,18 @@ func isCorrected(recorded, got string) bool {
 	return strings.HasPrefix(recorded, failure) && (strings.HasPrefix(got, `"`) || strings.HasPrefix(got, "throws Invalid "))
 }
 
+// passesOn reports whether a function can return its argument, or the JSON in it, without converting its numbers.
+func passesOn(function string) bool {
+	return function == "fn.first" || strings.HasPrefix(function, "toJson")
+}
+
+var numberBeyondJSON = regexp.MustCompile(`(^| )(?:-(0)|(\d)n)(,|]|$)`)
+
+// withNumbersAsInJSON replaces -0 and short bigints. The node's values lack those, and their JSON, which IDs digest, is the same.
+func withNumbersAsInJSON(outcome string) string {
+	return numberBeyondJSON.ReplaceAllString(outcome, "$1$2$3$4")
+}
+
 // countsSpaces reports whether a call has positions in a text with spaces around it, which the release trimmed first. The
 // cases in the area functions of node/tests/integration pin the new results.
 func countsSpaces(function string, args []string) bool {
@@ -119,6 +133,12 @@ func (r recording) tookNilForValue(call int) bool {
 	isAffected := func(name string) bool { return strings.HasPrefix(r.function, name) }
 	return strings.Contains(strings.Join(r.calls[call], ""), `{"@nil": "true"}`) &&
 		slices.ContainsFunc([]string{`comparison("empty"`, "fn.count", "fn.first", "toJson"}, isAffected)
+}
+
+// tookJSONForText reports whether a call has passed JSON that the release could not parse, because it repeats a key
+// whose value is a long number.
+func (r recording) tookJSONForText(call int) bool {
+	return strings.HasPrefix(r.function, "toJson") && r.calls[call][0] == `"{\"a\":1,\"a\":12345678901234567890}"`
 }
 
 // rejectedEpoch reports whether a call has passed 0 in the format unix_ms, which the release rejected.
@@ -137,13 +157,12 @@ func (r recording) title() string {
 func evaluateCalls(t *testing.T, recordings []recording) [][]string {
 	t.Helper()
 	var confidential atomic.Bool
-	ops := recordops.Operations(t.TempDir())
-	ops["integration.begin"] = func(context.Context, *service.Call, json.RawMessage) (any, error) {
-		preview := json.RawMessage(`{"records":[{}]}`)
-		return map[string]any{"run": "run", "time": "2027-03-01T00:00:00Z", "confidential": confidential.Load(), "preview": preview}, nil
-	}
+	previews := store.Transient{OnBegin: func(store.Start) (store.Begun, error) {
+		preview := &store.Preview{Records: []any{value.Of()}}
+		return store.Begun{Run: "run", Time: "2027-03-01T00:00:00Z", Confidential: confidential.Load(), Preview: preview}, nil
+	}}
 	script, inputs := compileCalls(t, recordings)
-	n := newNode(t, quickjs.Config{}, ops)
+	n := newNode(t, quickjs.Config{}, nil, store.Provider(func(context.Context, *service.Call) store.Store { return previews }))
 	n.deploy(source(script))
 	all := make([][]string, len(recordings))
 	for i, one := range recordings {

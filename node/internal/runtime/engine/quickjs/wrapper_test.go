@@ -24,12 +24,13 @@ import (
 // ofEngine are the operations that the engine itself answers.
 var ofEngine = []string{"call.http", "call.job", "call.message", "call.settings", "call.user"}
 
-var ofLedger = []string{"integration.begin", "integration.marked", "integration.responses", "integration.commit", "integration.compare", "integration.remember", "integration.forget", "integration.forgetAbsent", "integration.noteRows", "integration.storeClaims", "integration.checkTable", "integration.mailed", "integration.hasUnknownMail", "integration.mirror", "integration.isTruncated", "integration.outdated", "integration.reopen", "integration.awaitTurn", "integration.forgetQueued", "integration.sending", "integration.startWrite", "integration.awaitWrite", "integration.rehearsed"}
-
 var ofWorkflows = []string{"workflow.start", "workflow.signal", "workflow.read", "workflow.history"}
 
 // forToolkits are the operations that only serve the SQL toolkits of other languages, and Zato's kvdb.
 var forToolkits = []string{"sql.run", "sql.dialect", "kv.addField", "kv.removeItems", "kv.ttl"}
+
+// forIntegrations are the operations that only the Go parts of integrations use.
+var forIntegrations = []string{"outgoing.describe", "outgoing.throttled", "outgoing.loginRejected"}
 
 // TestWrappers: the SDK wraps every operation of the node, and asks for no other one.
 func TestWrappers(t *testing.T) {
@@ -38,12 +39,12 @@ func TestWrappers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	offered := slices.Concat(host.Names(), outgoingOperations(), ofEngine, ofLedger, ofWorkflows, slices.Collect(maps.Keys(fileops.Operations(""))),
+	offered := slices.Concat(host.Names(), outgoingOperations(), ofEngine, ofWorkflows, slices.Collect(maps.Keys(fileops.Operations(""))),
 		slices.Collect(maps.Keys(pgp.FakeOperations())), slices.Collect(maps.Keys(secrets.Lookup(nil).Operations())),
 		slices.Collect(maps.Keys(state.New(state.Config{}).Operations())), slices.Collect(maps.Keys(new(topics.Manager).Operations())))
 	used := usedOperations(t)
 	for _, op := range offered {
-		if !slices.Contains(used, op) && !slices.Contains(forToolkits, op) {
+		if !slices.Contains(used, op) && !slices.Contains(slices.Concat(forToolkits, forIntegrations), op) {
 			t.Errorf("the SDK has no wrapper of %s", op)
 		}
 	}
@@ -68,7 +69,7 @@ func outgoingOperations() []string {
 func usedOperations(t *testing.T) []string {
 	t.Helper()
 	// In code, or in a line of the table in src/operations.ts.
-	asked := regexp.MustCompile(`(?m)(?:\bhost|\bhostFormat|#host|\brun|\breport)(?:<[^()]*>)?\(\s*"([^"]+)"|^  "([^"]+)": \{.*\},$`)
+	asked := regexp.MustCompile(`(?m)(?:\bhost|\bhostFormat|#host|\brun)(?:<[^()]*>)?\(\s*"([^"]+)"|^  "([^"]+)": \{.*\},$`)
 	byKey := regexp.MustCompile(`\bhost<\w+>\(isSecret\(key\) \? "([^"]+)" : "([^"]+)"`)
 	found := map[string]bool{}
 	err := fs.WalkDir(typescript.Files(), "src", func(name string, d fs.DirEntry, err error) error {

@@ -6,19 +6,15 @@ import type { Data } from "./types";
 import { engine } from "./wire";
 
 const originals = new WeakMap<Ctx, Ctx>();
-const isolated = new WeakMap<Ctx, Ctx>();
 
 /** Returns a context that has only the dictionaries. Edited code must not call other systems for an unchanged record. */
 export function withoutEffects(ctx: Ctx): Ctx {
-  let proxy = isolated.get(ctx);
-  if (proxy !== undefined) return proxy;
-  proxy = new Proxy({} as Ctx, {
+  const proxy = new Proxy({} as Ctx, {
     get(_, name) {
       if (name === "dictionary") return ctx.dictionary.bind(ctx);
       throw new Invalid(`ctx.${String(name)} is unavailable for an unchanged record`);
     },
   });
-  isolated.set(ctx, proxy);
   originals.set(proxy, ctx);
   return proxy;
 }
@@ -40,7 +36,7 @@ export function numberOf(ctx: Ctx | undefined): number {
 export const describeCall = (ctx: Ctx | undefined): object => ({ isJob: Boolean(ctx?.job), message: ctx?.message, http: ctx?.http });
 
 /** The operations that a test's context has no fakes for. */
-const ofLibrary = /^(sql\.dialect$|outgoing\.describe$|(pgp|blob|date|integration)\.)/;
+const ofLibrary = /^(sql\.dialect$|(outgoing|pgp|blob|date)\.)/;
 
 /** Runs an effect of a test's run. */
 export const operate = (ctx: Ctx | undefined, op: string, args: object): unknown => (ofLibrary.test(op) ? engine.host(op, args) : engine.hostOf(ctx)(op, args));

@@ -17,21 +17,21 @@ function segmentsOf(from: Data): Data[] | undefined {
 const withMessage = (name: string, segments: Data[], from: object, argument: unknown): Data =>
   withSegments(segments, (unsent) => compute(name, { ...from, segments: unsent }, argument));
 
-function findSegments(segments: Data[], from: object, name: string): Data[] {
-  const indexes: number[] = withMessage("hl7Segments", segments, from, name);
-  return indexes.map((index) => positioned(segments[index], segments, index));
-}
+const indexesByMessage = new WeakMap<Data[], Map<string, number[]>>();
 
-const byMessage = new WeakMap<Data[], Map<string, Data[]>>();
+function indexesOf(segments: Data[], name: string): number[] {
+  const byName = indexesByMessage.get(segments) ?? new Map<string, number[]>();
+  if (!byName.has(name)) indexesByMessage.set(segments, byName.set(name, withMessage("hl7Segments", segments, { isMessage: true }, name)));
+  return byName.get(name)!;
+}
 
 /** The segments with a name. `from` is a message, or an element of an earlier result. */
 export function hl7Segments(from: Data, name: string): Data[] {
   const [own, segments] = [positionOf(from), segmentsOf(from)];
   if (segments === undefined) return compute("hl7Segments", { from }, name);
-  if (own) return Object.hasOwn(segments[own.index], name) ? [from] : findSegments(segments, { from: {}, index: own.index }, name);
-  const byName = byMessage.get(segments) ?? new Map<string, Data[]>();
-  if (!byName.has(name)) byMessage.set(segments, byName.set(name, findSegments(segments, { isMessage: true }, name)));
-  return byName.get(name)!;
+  if (own && Object.hasOwn(segments[own.index], name)) return [from];
+  const indexes: number[] = own ? withMessage("hl7Segments", segments, { from: {}, index: own.index }, name) : indexesOf(segments, name);
+  return indexes.map((index) => positioned(segments[index], segments, index));
 }
 
 /** Returns a message that has only the header, and the segments that a path can name. */

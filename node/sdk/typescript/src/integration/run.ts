@@ -7,16 +7,29 @@ import type { Counts, Data, Integration, Meta, Preview } from "./types";
 
 const forms = { integration: integrationForm, queue: queueForm };
 
+/** It describes a copy, because QuickJS never frees the entry of a WeakMap whose value refers to its key. */
+interface Described {
+  copy: Data;
+  description: Description;
+  id: number;
+}
+
 /** Describing an integration for each message would cost more than mapping the message. */
-const described = new WeakMap<object, { description: Description; id: number }>();
+const described = new WeakMap<object, Described>();
+
+function isCurrent(part: Data, { copy, description }: Described): boolean {
+  for (const name in { ...part, ...copy }) if (part[name] !== copy[name]) return false;
+  return description.isCurrent;
+}
 
 /** Sends a request about an integration or a queue. */
 function request(op: string, ctx: Ctx, part: object, args: unknown[]): Data {
   const kind = op === "deliverQueued" ? "queue" : "integration";
   let known = described.get(part);
-  if (!known?.description.isCurrent) {
+  if (known === undefined || !isCurrent(part, known)) {
     const description = new Description(new Definition());
-    known = { description, id: define(kind, () => [forms[kind](part, description)], description.definition) };
+    const copy = { ...part };
+    known = { copy, description, id: define(kind, () => [forms[kind](copy, description)], description.definition) };
     described.set(part, known);
   }
   return ask([op, known.id, ...args], { ctx, definition: known.description.definition });
