@@ -36,10 +36,18 @@ const integrationTemplate = `// The node compiles integration.yaml whenever it l
 export { %s } from %s;
 `
 
+// queueDeclaration gives a queue its type. The SDK declares only the exports that every model has.
+const queueDeclaration = "  export const %s: import(%s).Queue;\n"
+
 // integrationCode returns [IntegrationFile]. Its stamp depends on the description, so that it shows whether the model
 // has changed since.
 func (g *generator) integrationCode(description string) string {
-	return fmt.Sprintf(integrationTemplate, checksum(description), inputComment(g.m.Source), g.exports(), sdkLevel, sdkModule)
+	code := fmt.Sprintf(integrationTemplate, checksum(description), inputComment(g.m.Source), g.exports(), sdkLevel, sdkModule)
+	if len(g.queues) == 0 {
+		return code
+	}
+	declarations := mapped(g.queues, func(q queue) string { return fmt.Sprintf(queueDeclaration, q.constant, sdkModule) })
+	return code + "\ndeclare module \"../integration.yaml\" {\n" + strings.Join(declarations, "") + "}\n"
 }
 
 func (g *generator) exports() string {

@@ -7,6 +7,7 @@ import { describeError, forgetErrors, reviveError } from "./thrown";
 import type { Data, Meta, RunInfo } from "./types";
 import { revive, type Revivers, send, valueRevivers } from "./wire";
 
+/** The node passes at most four arguments. */
 export type Callback = (...args: Data[]) => Data;
 
 /** Names a function of the script by its definition and its index there, and the node's function to which it forwards, if any. */
@@ -153,19 +154,24 @@ interface NodeFunction {
   members?: object;
 }
 
-function reviveFunction({ id, signature, isTemporary, members }: NodeFunction): Callback {
-  const bound = isTemporary ? scope.ctx : undefined;
-  const { definition } = scope;
-  const forward: Callback = (...args) => {
-    if (signature === "*") return ask(["call", id, ...args]);
+/** Converters run for each field, and QuickJS is slow with lists of arguments. */
+function forwarding(id: number, signature: string, bound: Ctx | undefined): Callback {
+  if (signature === "*") return (...args) => ask(["call", id, ...args]);
+  if (signature === "v" && bound === undefined) return (a) => ask(["call", id, a]);
+  if (signature === "vv" && bound === undefined) return (a, b) => ask(["call", id, a, b]);
+  return (...args) => {
     const own: Scope = { ctx: bound ?? scope.ctx };
     const request: unknown[] = ["call", id];
     for (let i = 0; i < signature.length; i++) request.push(signature[i] === "v" ? args[i] : describeArgument(signature[i]!, args[i], own));
     return ask(request, own);
   };
+}
+
+function reviveFunction({ id, signature, isTemporary, members }: NodeFunction): Callback {
+  const forward = forwarding(id, signature, isTemporary ? scope.ctx : undefined);
   forwarded.set(forward, id);
   // The node retains its function as long as the definition exists.
-  return Object.assign(Object.defineProperty(forward, "definition", { value: definition }), members);
+  return Object.assign(Object.defineProperty(forward, "definition", { value: scope.definition }), members);
 }
 
 function* reviveBatches({ next, close }: { next: Callback; close: Callback }): Iterable<unknown> {
@@ -181,7 +187,11 @@ const revivers: Revivers = {
   record: (record) => (retain().record = record),
   sameRecord: () => retain().record,
   meta: (fields) => (retain().meta = fields),
-  line: (line: number) => Object.assign(retain().meta!, { line }),
+  line(line: number) {
+    const meta = retained!.meta!;
+    meta.line = line;
+    return meta;
+  },
   ctx: contextOf,
   run: reviveRun,
   sameRun: (id: number) => retain().runs.get(id),
@@ -203,19 +213,19 @@ function serve(message: Data[]): Data[] {
   try {
     revive(message, revivers);
     const functions = message[2] === 0 ? ofContext : definitions.get(message[2])!.deref()!.functions;
-    return send(["return", ticket, functions[message[3]]!(...message[4])]);
+    const args: Data[] = message[4];
+    return send(["return", ticket, functions[message[3]]!(args[0], args[1], args[2], args[3])]);
   } catch (error) {
     return send(["throw", ticket, describeError(error)]);
   }
 }
 
-/** Sends a request, and returns its result. */
-export function ask(request: unknown[], own = scope): Data {
+/** Serves the calls that precede the result of a request, starting with a message. */
+function awaitResult(message: Data[], own: Scope): Data {
   const outer = scope;
   scope = own;
   depth++;
   try {
-    let message = send(request);
     while (message[0] === "call") message = serve(message);
     revive(message, revivers);
     if (message[0] === "throw") throw message[1];
@@ -227,6 +237,13 @@ export function ask(request: unknown[], own = scope): Data {
       forgetErrors();
     }
   }
+}
+
+/** Sends a request, and returns its result. */
+export function ask(request: unknown[], own = scope): Data {
+  const message = send(request);
+  const isPlainResult = depth > 0 && message[0] === "return" && message[2].length === 0;
+  return isPlainResult ? message[1] : awaitResult(message, own);
 }
 
 /** Has the node build something from the description that `describe` returns. */

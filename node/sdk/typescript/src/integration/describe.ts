@@ -34,9 +34,10 @@ export type Form = (value: Data, description: Description, owner?: Data) => unkn
 export const data: Form = (value) => value;
 
 /** A function whose result needs a description too. It is called as a method of its owner. */
-const returning = (result: (value: Data) => unknown): Form => (f: Callback, { definition }, owner) => definition.refer(f, (...args) => result(f.apply(owner, args)));
+const returning = (result: (value: Data) => unknown): Form => (f: Callback, { definition }, owner) =>
+  definition.refer(f, (a, b, c, d) => result(f.call(owner, a, b, c, d)));
 
-export const method: Form = (f: Callback, { definition }, owner) => definition.refer(f, (...args) => f.apply(owner, args));
+export const method: Form = (f: Callback, { definition }, owner) => definition.refer(f, (a, b, c, d) => f.call(owner, a, b, c, d));
 
 export const predicate = returning(Boolean);
 

@@ -3,12 +3,12 @@ import { ask, type Callback, define } from "./bridge";
 import type { Data } from "./types";
 
 /** Runs one of the node's functions for values. */
-export const compute = (name: string, ...args: unknown[]): Data => ask(["value", name, ...args]);
+export const compute = (name: string, a: unknown, b?: unknown, c?: unknown): Data => ask(["value", name, a, b, c]);
 
 /** Returns a function with settings. The node builds it at its first call, so that a VM starts without that. */
 export function configured(kind: string, ...settings: unknown[]): Callback {
   let built: Callback | undefined;
-  return (...args) => (built ??= define(kind, () => settings) as Callback)(...args);
+  return (a, b, c) => (built ??= define(kind, () => settings) as Callback)(a, b, c);
 }
 
 /** Names, with 0 for every element of a list. */

@@ -4,6 +4,8 @@ import type { Data } from "./types";
 
 export const engine = (globalThis as unknown as { __signalbox: { pipeline: typeof pipeline } }).__signalbox.pipeline;
 
+const { exchange } = engine;
+
 /** It also ends the traversal of a cycle. */
 const maxDepth = 500;
 
@@ -36,7 +38,10 @@ export const valueRevivers: Revivers = { undefined: () => undefined, number: Num
 type Patch = [kind: string, ...path: (string | number)[]];
 
 /** Sends a message to the node, and returns the next one of the node, with its patches as the last element. */
-export const send = (message: unknown[]): Data[] => engine.open(engine.exchange(message, "") ?? engine.exchange(undefined, literal(message, 0))!) as Data[];
+export function send(message: unknown[]): Data[] {
+  const next = exchange(message, "") ?? exchange(undefined, literal(message, 0))!;
+  return (typeof next === "object" ? next[0] : engine.open(next)) as Data[];
+}
 
 /** Applies the patches of a message. */
 export function revive(message: Data[], revivers: Revivers): void {
