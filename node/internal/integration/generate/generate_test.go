@@ -233,23 +233,28 @@ func TestEdited(t *testing.T) {
 	}
 }
 
-// TestReference checks that the manual's example is valid, and that it names every key and function.
+// TestReference checks that each page of the manual starts with a valid example, and that they name every key and function.
 func TestReference(t *testing.T) {
-	page, err := os.ReadFile("../../../../docs/reference/integration.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	example := strings.TrimPrefix(strings.Split(string(page), "```")[1], "yaml")
-	if problems := Validate(mustParse(t, example)); len(problems) > 0 {
-		t.Errorf("the example has problems: %v", problems)
-	}
-	parts, _ := filepath.Glob("../../../../docs/reference/builder/*.md")
-	for _, path := range parts {
+	const folder = "../../../../docs/reference/"
+	paths, _ := filepath.Glob(folder + "builder/*.md")
+	var page []byte
+	for _, path := range append(paths, folder+"integration.md") {
 		part, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
 		}
 		page = append(page, part...)
+		if filepath.Base(path) == "functions.md" { // package function runs its examples
+			continue
+		}
+		start, _, _ := strings.Cut(string(part), "\n## ")
+		_, example, _ := strings.Cut(start, "```yaml")
+		example, _, _ = strings.Cut(example, "```")
+		t.Run(filepath.Base(path), func(t *testing.T) {
+			if problems := Validate(mustParse(t, example)); len(problems) > 0 {
+				t.Errorf("the first example has problems: %v", problems)
+			}
+		})
 	}
 	names := mapped(Ops(), func(op model.Op) string { return op.Name })
 	seen := map[reflect.Type]bool{}

@@ -721,7 +721,7 @@
       meaning: An integration [rejected this record](records.md#rejected-records) and processed the others. Correct, resend or discard it.
     - code: receiver_rejected
       status: [422]
-      meaning: The receiver rejected a message from the [queue of an integration's target](target-queues.md). Correct, resend or discard it. If `continue` is true in the details, it does not count toward `pause_after`.
+      meaning: The receiver rejected a message from the [queue of an integration's target](builder/queues.md). Correct, resend or discard it. If `continue` is true in the details, it does not count toward `pause_after`.
     - code: too_many_rejected
       status: [422]
       meaning: An integration stopped after more than 10,000 rejected records. Correct the cause, then resend the message and its rejected records.
