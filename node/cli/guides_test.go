@@ -83,3 +83,17 @@ func guideBlocks(t *testing.T, name, language string) string {
 	}
 	return text.String()
 }
+
+// Each example of the guide comes with a package's test, which fails its command unless it passes.
+func TestIntegrationCodeGuide(t *testing.T) {
+	testkit.Needs(t, testkit.Integration)
+	t.Parallel()
+	needPrograms(t, "bash")
+	commands := guideBlocks(t, "integration-code.md", "sh")
+	out := typed(t, t.TempDir(), commands)
+	for _, name := range regexp.MustCompile(`(?m)^test\("(.+)", `).FindAllStringSubmatch(commands, -1) {
+		if !strings.Contains(out, name[1]) {
+			t.Errorf("the test %q has not run:\n%s", name[1], out)
+		}
+	}
+}
