@@ -91,9 +91,7 @@ func TestIntegrationCodeGuide(t *testing.T) {
 	needPrograms(t, "bash")
 	commands := guideBlocks(t, "integration-code.md", "sh")
 	out := typed(t, t.TempDir(), commands)
-	for _, name := range regexp.MustCompile(`(?m)^test\("(.+)", `).FindAllStringSubmatch(commands, -1) {
-		if !strings.Contains(out, name[1]) {
-			t.Errorf("the test %q has not run:\n%s", name[1], out)
-		}
+	if got, want := strings.Count(out, " passed"), strings.Count(commands, "\ntest("); got != want {
+		t.Errorf("%d of %d examples have passed:\n%s", got, want, out)
 	}
 }
