@@ -170,7 +170,8 @@ func (d *destination) create(path string, file service.Blob, key string) (bool, 
 func (d *destination) has(path string, file service.Blob, key string) (bool, error) {
 	entry, err := d.do("file.stat", "path", path)
 	size := entry.Get("size")
-	if err != nil || value.IsTruthy(entry.Get("folder")) || !d.varies && size != nil && size != value.Int(file.Size) {
+	hasOtherSize := !d.varies && size != nil && size != value.Int(file.Size)
+	if err != nil || value.IsTruthy(entry.Get("folder")) || hasOtherSize {
 		return false, err
 	}
 	existing, err := d.digestAt(path)

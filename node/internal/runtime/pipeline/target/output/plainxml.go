@@ -34,7 +34,8 @@ func isPlainScalar(v any) bool {
 		return v.IsFinite()
 	case string:
 		for _, r := range v {
-			if r < ' ' && r != '\t' && r != '\n' && r != '\r' || r >= utf8.RuneError && r <= 0xffff {
+			isControl := r < ' ' && r != '\t' && r != '\n' && r != '\r'
+			if isControl || r >= utf8.RuneError && r <= 0xffff {
 				return false
 			}
 		}
