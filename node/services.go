@@ -17,6 +17,7 @@ import (
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/runtime/engine/python"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/internal/runtime/pipeline/memory"
 	"signalbox.internal/node/internal/runtime/pipeline/store"
@@ -186,7 +187,7 @@ func (n *Node) openInvoker() error {
 	}
 	n.invoker = service.NewInvoker(service.Config{
 		Registry: n.registry,
-		Host:     host.With(store.Provider(n.ledger.Store)),
+		Host:     host.With(store.Provider(n.ledger.Store)).With(pipeline.MemoryLimit(n.cfg.ServiceMemory)),
 		Observer: n.observer(),
 		Uses:     n.edges,
 		Outcomes: n.trackers(),

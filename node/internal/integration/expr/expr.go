@@ -16,6 +16,7 @@ type Expr struct {
 
 	eval       evaluator
 	isConstant bool
+	isRead     bool // its result is part of the record, so it needs no memory
 }
 
 type evaluator func(f *frame) (any, error)
@@ -98,14 +99,36 @@ func (e Expr) folded() Expr {
 
 // Call is like [Apply] for several arguments. The function must not retain their list.
 func Call(name string, function func(args []any) (any, error), args ...Expr) Expr {
-	operands, values := evaluatorsOf(args), make([]any, len(args))
+	return CallWithin(name, func(args []any, _ pipeline.Budget) (any, error) { return function(args) }, args...)
+}
+
+// CallWithin is like [Call] for a function that needs to know how large its result may be.
+func CallWithin(name string, function func(args []any, budget pipeline.Budget) (any, error), args ...Expr) Expr {
+	values := make([]any, len(args))
 	return Expr{Key: name + "(" + keysOf(args, ", ") + ")", eval: func(f *frame) (result any, err error) {
-		if err = fill(values, operands, f); err == nil {
-			result, err = function(values)
+		budget := f.budget
+		if err = fillArguments(values, args, f); err == nil {
+			result, err = function(values, budget)
 		}
 		clear(values)
+		f.budget.Restore(budget.Left())
 		return result, err
 	}}
+}
+
+// fillArguments counts each text, because a function may join them all. It does not walk through a part of the record.
+func fillArguments(values []any, args []Expr, f *frame) (err error) {
+	for i := range args {
+		if !args[i].isRead {
+			values[i], err = f.hold(args[i].eval)
+		} else if values[i], err = args[i].eval(f); err == nil {
+			err = f.spend(len(value.AsString(values[i])))
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // WithMeta passes two values to a function that also depends on the run and the metadata.
@@ -148,7 +171,7 @@ func Concat(parts ...Expr) Expr {
 
 func fill(values []any, operands []evaluator, f *frame) (err error) {
 	for i, operand := range operands {
-		if values[i], err = operand(f); err != nil {
+		if values[i], err = f.hold(operand); err != nil {
 			return err
 		}
 	}

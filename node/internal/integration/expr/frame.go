@@ -14,6 +14,41 @@ type frame struct {
 	variables []any // the record, and the current element of each list, outermost first
 	rows      any
 	results   []result // by the ID of a [Subroutine]
+
+	// budget counts the values that wait for their list, object or function. Those that were consumed do not count.
+	budget pipeline.Budget
+	work   int // the bytes that were counted since the context was checked
+}
+
+// checkInterval is the work after which a function checks whether its call has ended.
+const checkInterval = 1 << 16
+
+// hold evaluates an expression whose result remains in use, and counts that.
+func (f *frame) hold(eval evaluator) (any, error) {
+	left := f.budget.Left()
+	v, err := eval(f)
+	if err != nil {
+		return nil, err
+	}
+	f.budget.Restore(left)
+	return v, f.spend(value.Size(v, left))
+}
+
+func (f *frame) spend(bytes int) error {
+	if err := f.budget.Spend(bytes); err != nil {
+		return err
+	}
+	if f.work += bytes; f.work < checkInterval {
+		return nil
+	}
+	f.work = 0
+	return f.run.Interrupted()
+}
+
+// test evaluates a condition for an element, and discards what that has counted.
+func (f *frame) test(condition evaluator) (any, error) {
+	defer f.budget.Restore(f.budget.Left())
+	return f.hold(condition)
 }
 
 // result is the latest one of a [Subroutine].
@@ -27,7 +62,7 @@ var Record = Variable(0)
 
 // Variable returns the record, or the current element of the list at a depth.
 func Variable(depth int) Expr {
-	return Expr{Key: "v" + strconv.Itoa(depth), eval: func(f *frame) (any, error) { return f.variables[depth], nil }}
+	return Expr{Key: "v" + strconv.Itoa(depth), isRead: true, eval: func(f *frame) (any, error) { return f.variables[depth], nil }}
 }
 
 func (f *frame) bind(depth int, v any) {
@@ -50,6 +85,7 @@ func ItemFunc[T any](e Expr) pipeline.ItemFunc[T] {
 	eval, f := e.eval, &frame{variables: make([]any, 2)}
 	return func(run *pipeline.Run, record any, meta *pipeline.Meta, item any) (T, error) {
 		f.run, f.meta, f.variables[0], f.variables[1] = run, meta, record, item
+		f.budget = run.Memory.Record()
 		v, err := eval(f)
 		f.run, f.meta, f.rows = nil, nil, nil
 		clear(f.variables)
@@ -62,7 +98,9 @@ func ItemFunc[T any](e Expr) pipeline.ItemFunc[T] {
 // Func is like [ItemFunc], without an item.
 func Func[T any](e Expr) pipeline.Func[T] {
 	call := ItemFunc[T](e)
-	return func(run *pipeline.Run, record any, meta *pipeline.Meta) (T, error) { return call(run, record, meta, nil) }
+	return func(run *pipeline.Run, record any, meta *pipeline.Meta) (T, error) {
+		return call(run, record, meta, nil)
+	}
 }
 
 // MetaFunc is like [Func], without a record.

@@ -30,7 +30,6 @@ func (o *Fields) Set(name string, v Expr) {
 	o.names, o.values = append(o.names, name), append(o.values, v)
 }
 
-
 // Object returns an object with the fields. All its results share one shape.
 func (o *Fields) Object() Expr {
 	shape, operands := value.NewShape(o.names...), evaluatorsOf(o.values)
@@ -59,7 +58,7 @@ func (e Expr) Nested(label string, names []string, otherwise func(any) (any, err
 	for i, name := range names {
 		places[i].name = name
 	}
-	return Expr{Key: label + "(" + e.Key + ", " + value.JSON(names) + ")", eval: func(f *frame) (any, error) {
+	return Expr{Key: label + "(" + e.Key + ", " + value.JSON(names) + ")", isRead: e.isRead, eval: func(f *frame) (any, error) {
 		whole, err := from(f)
 		if err != nil {
 			return nil, err
@@ -121,7 +120,7 @@ func (e Expr) loop(name string, depth int, body Expr, add func(results []any, el
 		results := make([]any, 0, len(elements))
 		for _, element := range elements {
 			f.bind(depth, element)
-			result, err := eval(f)
+			result, err := f.hold(eval)
 			if err != nil {
 				return nil, err
 			}
@@ -141,7 +140,7 @@ func (e Expr) Every(depth int, condition Expr) Expr {
 		}
 		for _, element := range value.AsList(list) {
 			f.bind(depth, element)
-			if holds, err := test.holds(f); !holds || err != nil {
+			if holds, err := f.test(test); holds != true || err != nil {
 				return false, err
 			}
 		}

@@ -52,7 +52,14 @@ func (c converter) of(e expr.Expr) expr.Expr {
 // ofEach converts the elements of a list.
 func (c converter) ofEach(list expr.Expr) expr.Expr {
 	return expr.InRun("each "+c.name, func(run *pipeline.Run, elements any) (any, error) {
-		return mapValues(elements, func(v any) (any, error) { return c.convert(run, v) })
+		budget := run.Memory.Record() // 1e999 has a thousand digits
+		return mapValues(elements, func(v any) (any, error) {
+			converted, err := c.convert(run, v)
+			if err != nil {
+				return nil, err
+			}
+			return converted, budget.Add(converted)
+		})
 	}, list)
 }
 
@@ -73,12 +80,14 @@ func compare(is, typ string, args []expr.Expr) expr.Expr {
 
 // callFunction calls a function of computed values. With verbatim, it retains the spaces around texts.
 func callFunction(name string, verbatim bool, args ...expr.Expr) expr.Expr {
-	return expr.Call(named(name, verbatim), function.Find(name).Bind(verbatim), args...)
+	return expr.CallWithin(named(name, verbatim), function.Find(name).Bind(verbatim), args...)
 }
 
 func joinList(separator, elements expr.Expr, verbatim bool) expr.Expr {
-	join := func(args []any) (any, error) { return function.JoinList(args[0], value.AsList(args[1]), verbatim) }
-	return expr.Call(named("joinList", verbatim), join, separator, elements)
+	join := func(args []any, budget pipeline.Budget) (any, error) {
+		return function.JoinList(args[0], value.AsList(args[1]), verbatim, budget)
+	}
+	return expr.CallWithin(named("joinList", verbatim), join, separator, elements)
 }
 
 func translate(d model.Dictionary, code expr.Expr) expr.Expr {

@@ -25,6 +25,7 @@ func EnvironmentOf(ctx context.Context, c *service.Call) Environment {
 	} else {
 		env.Store = store.Transient{OnBegin: denyIntegration}
 	}
+	env.Memory, _ = c.Extension[MemoryLimit]()
 	if c.Message != nil {
 		env.Message = value.AsObject(value.From(c.Message))
 	}

@@ -25,6 +25,7 @@ type Environment struct {
 	Store store.Store
 	// TempDir holds the string tables of large workbooks. If it is empty, the directory of the system does.
 	TempDir string
+	Memory  MemoryLimit
 
 	RawInput []byte        // the JSON of the call's input
 	IsJob    bool          // the scheduler has called

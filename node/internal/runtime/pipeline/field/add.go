@@ -1,6 +1,7 @@
 package field
 
 import (
+	"cmp"
 	"strconv"
 
 	"signalbox.internal/node/internal/runtime/pipeline"
@@ -54,6 +55,18 @@ func AddField(record any, each pipeline.Path, name string, compute func(item any
 		return nil, err
 	}
 	return parent.With(key, part), nil
+}
+
+// Within returns a function for [AddField] that fails once its values for one record exceed the limit, or its call has ended.
+func Within(run *pipeline.Run, compute func(item any) (any, error)) func(item any) (any, error) {
+	budget := run.Memory.Record()
+	return func(item any) (any, error) {
+		v, err := compute(item)
+		if err != nil {
+			return nil, err
+		}
+		return v, cmp.Or(budget.Add(v), run.Interrupted())
+	}
 }
 
 func addToEach(list any, each pipeline.Path, name string, compute func(item any) (any, error)) (_ any, err error) {

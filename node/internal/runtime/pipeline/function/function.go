@@ -7,6 +7,7 @@ package function
 import (
 	"slices"
 
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/convert"
 )
 
@@ -113,11 +114,11 @@ func (f *Function) MaxArgs() int {
 func (f *Function) Param(index int) Param { return f.Params[min(index, len(f.Params)-1)] }
 
 // Bind returns the implementation. With verbatim, it retains the spaces around the texts that it reads. It does not
-// retain its arguments, and is not safe for concurrent use.
-func (f *Function) Bind(verbatim bool) func(args []any) (any, error) {
+// retain its arguments, and is not safe for concurrent use. It fails instead of building a text that exceeds budget.
+func (f *Function) Bind(verbatim bool) func(args []any, budget pipeline.Budget) (any, error) {
 	c := &call{}
-	return func(args []any) (any, error) {
-		*c = call{args: args, verbatim: verbatim}
+	return func(args []any, budget pipeline.Budget) (any, error) {
+		*c = call{args: args, verbatim: verbatim, budget: budget}
 		result, err := f.run(c)
 		if c.err != nil {
 			err = c.err
@@ -134,7 +135,9 @@ func (f *Function) Bind(verbatim bool) func(args []any) (any, error) {
 type call struct {
 	args     []any
 	verbatim bool
-	err      error
+	// budget is for a result that can be much larger than all arguments together. The caller checks any other.
+	budget pipeline.Budget
+	err    error
 }
 
 // fail records the first error.

@@ -9,6 +9,8 @@ import (
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
+var usual = pipeline.MemoryLimit(0).Record()
+
 func TestExamples(t *testing.T) {
 	t.Parallel()
 	for _, f := range All() {
@@ -20,7 +22,7 @@ func TestExamples(t *testing.T) {
 			if count < f.MinArgs() || f.MaxArgs() > 0 && count > f.MaxArgs() {
 				t.Errorf("%s%s has %d arguments", f.Name, value.JSON(example.Args), count)
 			}
-			if got, err := f.Bind(false)(example.Args); got != example.Result || err != nil {
+			if got, err := f.Bind(false)(example.Args, usual); got != example.Result || err != nil {
 				t.Errorf("%s%s: got %#v, %v; want %#v", f.Name, value.JSON(example.Args), got, err, example.Result)
 			}
 		}
@@ -51,7 +53,7 @@ func TestVerbatimRetainsSpaces(t *testing.T) {
 	t.Parallel()
 	args := list("|", "  7", " ", value.Of("#text", " b ", "@unit", "kg"))
 	for verbatim, want := range map[bool]string{false: "7|b", true: "  7| b "} {
-		if got, err := Find("join").Bind(verbatim)(args); got != want || err != nil {
+		if got, err := Find("join").Bind(verbatim)(args, usual); got != want || err != nil {
 			t.Errorf("verbatim %t: got %q, %v; want %q", verbatim, got, err, want)
 		}
 	}
@@ -60,10 +62,10 @@ func TestVerbatimRetainsSpaces(t *testing.T) {
 func TestInvalidArgumentAffectsOnlyItsCall(t *testing.T) {
 	t.Parallel()
 	upper := Find("upper").Bind(false)
-	if _, err := upper(list(list("a"))); !reject.IsKind(err, reject.NotSingle) {
+	if _, err := upper(list(list("a")), usual); !reject.IsKind(err, reject.NotSingle) {
 		t.Errorf("a list gives %v", err)
 	}
-	if got, err := upper(list("a")); got != "A" || err != nil {
+	if got, err := upper(list("a"), usual); got != "A" || err != nil {
 		t.Errorf("got %v, %v", got, err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/convert"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
@@ -114,7 +115,7 @@ var textFunctions = []*Function{
 			if old == "" || text == "" {
 				return c.result(text), nil
 			}
-			return c.result(strings.ReplaceAll(searchable(text, old), old, c.untrimmed(c.arg(2)))), nil
+			return c.replace(searchable(text, old), old, c.untrimmed(c.arg(2)))
 		},
 	},
 	{
@@ -239,6 +240,15 @@ func offsetOf(text string, index float64) (offset int) {
 	return offset
 }
 
+func (c *call) replace(text, old, replacement string) (any, error) {
+	if growth := len(replacement) - len(old); growth > 0 {
+		if err := c.budget.Spend(strings.Count(text, old) * growth); err != nil {
+			return nil, err
+		}
+	}
+	return c.result(strings.ReplaceAll(text, old, replacement)), nil
+}
+
 func (c *call) join(separator any, values []any) any {
 	texts := make([]string, 0, 8)
 	for _, v := range values {
@@ -246,11 +256,15 @@ func (c *call) join(separator any, values []any) any {
 			texts = append(texts, text)
 		}
 	}
-	return c.result(strings.Join(texts, c.untrimmed(separator)))
+	between := c.untrimmed(separator)
+	if c.fail(c.budget.Spend(max(len(texts)-1, 0) * len(between))); c.err != nil {
+		return nil
+	}
+	return c.result(strings.Join(texts, between))
 }
 
 // JoinList is the function join for the texts of all elements of a list. Each of elements is a list of texts.
-func JoinList(separator any, elements []any, verbatim bool) (any, error) {
+func JoinList(separator any, elements []any, verbatim bool, budget pipeline.Budget) (any, error) {
 	values := make([]any, 0, len(elements))
 	for _, element := range elements {
 		if texts, isList := element.([]any); isList {
@@ -259,7 +273,7 @@ func JoinList(separator any, elements []any, verbatim bool) (any, error) {
 			values = append(values, element)
 		}
 	}
-	c := call{verbatim: verbatim}
+	c := call{verbatim: verbatim, budget: budget}
 	if joined := c.join(separator, values); c.err == nil {
 		return joined, nil
 	}

@@ -265,12 +265,15 @@ func (m *mapper) step(items []*pipeline.Item, index int) ([]*pipeline.Item, erro
 			return nil, err
 		}
 	}
-	passed := make([]*pipeline.Item, 0, len(items))
+	passed, budget := make([]*pipeline.Item, 0, len(items)), m.run.Memory.Batch()
 	for _, item := range items {
 		if m.log != nil {
 			m.log.item = item
 		}
 		record, err := transform.Apply(item.Record, m.metaOf(item))
+		if err == nil && !value.Same(record, item.Record) {
+			err = budget.Add(record)
+		}
 		if err != nil {
 			if err := m.reject(item, err, stepStage(index)); err != nil {
 				return nil, err
@@ -305,19 +308,19 @@ func (m *mapper) reject(item *pipeline.Item, cause error, stage string) error {
 // mapAll sets the results of the valid items.
 func (m *mapper) mapAll(items []*pipeline.Item) error {
 	count := len(m.targets)
-	block := make([][]any, count*len(items))
+	block, budget := make([][]any, count*len(items)), m.run.Memory.Batch()
 	for i, item := range items {
 		if item.Problem != nil {
 			continue
 		}
-		if err := m.mapItem(item, block[i*count:(i+1)*count:(i+1)*count]); err != nil {
+		if err := m.mapItem(item, block[i*count:(i+1)*count:(i+1)*count], &budget); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (m *mapper) mapItem(item *pipeline.Item, all [][]any) error {
+func (m *mapper) mapItem(item *pipeline.Item, all [][]any, budget *pipeline.Budget) error {
 	isRouted, hasResults := false, false
 	for i := range m.targets {
 		t := &m.targets[i]
@@ -325,6 +328,9 @@ func (m *mapper) mapItem(item *pipeline.Item, all [][]any) error {
 			continue
 		}
 		results, err := t.Map(m.run, item.Record, m.metaOf(item))
+		if err == nil {
+			err = budget.AddAll(results)
+		}
 		if err == nil {
 			err = checkResults(m.run, &t.Writer, results, m.run.Preview || m.run.Rehearsal)
 		}

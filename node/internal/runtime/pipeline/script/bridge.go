@@ -32,6 +32,7 @@ type Bridge struct {
 
 	mu          sync.Mutex // held while Go code runs for the script
 	host        Host
+	memory      *pipeline.MemoryLimit // that of host, once a helper has needed it
 	isAbandoned bool
 
 	handles handles
@@ -69,7 +70,7 @@ func (b *Bridge) Reset(next Host) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.end()
-	b.host = next
+	b.host, b.memory = next, nil
 }
 
 // Abandon is like [Bridge.Reset] for a script that cannot be stopped. Its later messages fail.

@@ -37,7 +37,6 @@ var helpers = map[string]helper{
 	"portablePath":     func(a arguments) (any, error) { return field.PortablePath(a.text(0)), nil },
 	"foldCase":         func(a arguments) (any, error) { return convert.FoldCase(a.at(0)) },
 	"withComma":        func(a arguments) (any, error) { return convert.WithComma(a.at(0), value.IsTruthy(a.at(1))) },
-	"joinList":         func(a arguments) (any, error) { return function.JoinList(a.at(0), a.list(1), value.IsTruthy(a.at(2))) },
 	"hl7Field":         func(a arguments) (any, error) { return hl7map.Field(a.at(0), a.text(1), value.IsTruthy(a.at(2))) },
 	"hl7Copy":          func(a arguments) (any, error) { return hl7map.Copy(a.at(0), a.text(1)) },
 	"hl7State":         func(a arguments) (any, error) { return hl7map.State(a.at(0), a.text(1)) },
@@ -50,6 +49,8 @@ func (b *Bridge) compute(name string, args arguments) (any, error) {
 	switch name {
 	case "hl7Segments":
 		return b.segmentIndexes(args)
+	case "joinList":
+		return function.JoinList(args.at(0), args.list(1), value.IsTruthy(args.at(2)), b.recordBudget())
 	case "hl7Values":
 		return field.HL7Values(b.element(args.at(0)), pathOf(args.at(1)))
 	}
@@ -86,6 +87,13 @@ func (l *linker) defineHelper(kind string, args arguments) any {
 	return l.export(nil, signature, call)
 }
 
+func (b *Bridge) recordBudget() pipeline.Budget {
+	if b.memory == nil {
+		b.memory = new(b.host.Environment().Memory)
+	}
+	return b.memory.Record()
+}
+
 func checking(check func(record any) error) helper {
 	return func(args arguments) (any, error) { return nil, check(args.at(0)) }
 }
@@ -115,7 +123,7 @@ func (l *linker) functions(verbatim bool) *value.Object {
 			signature = "*"
 		}
 		call := f.Bind(verbatim)
-		byName.Set(camelCase(f.Name), l.export(nil, signature, func(args arguments) (any, error) { return call(args) }))
+		byName.Set(camelCase(f.Name), l.export(nil, signature, func(args arguments) (any, error) { return call(args, l.recordBudget()) }))
 	}
 	return byName.Object()
 }

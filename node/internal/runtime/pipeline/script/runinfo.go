@@ -136,6 +136,6 @@ func (b *Bridge) importExecutor(run *pipeline.Run, connection string, descriptio
 	if own == nil {
 		return run.SQL(value.AsString(value.Get(description, "connection")), value.AsString(value.Get(description, "transaction")))
 	}
-	env := pipeline.Environment{Context: run.Context, Blobs: run.Blobs, Host: b.hostOf(callbackOf(own))}
+	env := pipeline.Environment{Context: run.Context, Blobs: run.Blobs, Memory: run.Memory, Host: b.hostOf(callbackOf(own))}
 	return pipeline.NewCall(env).SQL(connection, "")
 }

@@ -15,7 +15,8 @@ const maxScanned = 12
 
 // Shape is the list of keys that objects share, such as the columns of a table. It is safe for concurrent use.
 type Shape struct {
-	keys []string
+	keys     []string
+	keyBytes int // their total length
 	// places has the index in keys of each key that was given to NewShape, unless those are the same.
 	places []int
 
@@ -38,7 +39,11 @@ var noKeys = &Shape{}
 // NewShape returns the shape for some keys, and retains the slice. As in JavaScript, integers come first, and a
 // repeated key has its first place and its last value.
 func NewShape(keys ...string) *Shape {
-	s := &Shape{keys: keys}
+	keyBytes := 0
+	for _, key := range keys {
+		keyBytes += len(key)
+	}
+	s := &Shape{keys: keys, keyBytes: keyBytes}
 	if !s.needsReordering() {
 		return s
 	}
@@ -49,7 +54,7 @@ func NewShape(keys ...string) *Shape {
 		}
 	}
 	slices.SortStableFunc(distinct, func(a, b string) int { return cmp.Compare(rankOf(a), rankOf(b)) })
-	s = &Shape{keys: distinct, places: make([]int, len(keys))}
+	s = &Shape{keys: distinct, keyBytes: keyBytes, places: make([]int, len(keys))}
 	for i, key := range keys {
 		s.places[i] = s.Index(key)
 	}

@@ -17,9 +17,15 @@ type Options struct {
 func New(options Options) pipeline.Step {
 	start := func(run *pipeline.Run, _ pipeline.LookupLog) (*pipeline.Transform, error) {
 		return &pipeline.Transform{Apply: func(record any, meta *pipeline.Meta) (any, error) {
-			return field.AddField(record, options.Each, options.Name, func(item any) (any, error) {
-				return options.Value(run, record, meta, item)
-			})
+			if len(options.Each) == 0 {
+				v, err := options.Value(run, record, meta, record)
+				if err != nil {
+					return nil, err
+				}
+				return field.WithField(record, options.Name, v), nil
+			}
+			compute := field.Within(run, func(item any) (any, error) { return options.Value(run, record, meta, item) })
+			return field.AddField(record, options.Each, options.Name, compute)
 		}}, nil
 	}
 	return pipeline.Step{Start: start, Replay: pipeline.Computes}

@@ -107,6 +107,9 @@ func (m *matcher) apply(record any, meta *pipeline.Meta) (any, error) {
 // add returns a copy of a record with the results of match, or nil to skip it.
 func (m *matcher) add(record any, match func(item any) (any, error)) (any, error) {
 	m.isMissing = false
+	if len(m.Each) > 0 {
+		match = field.Within(m.run, match)
+	}
 	result, err := field.AddField(record, m.Each, m.field, match)
 	if m.isMissing && m.OnMissing == Skip {
 		return nil, err
