@@ -51,8 +51,8 @@ var Effects = effect.Declarations{
 	"outgoing.ping":     effect.Reads,
 	"outgoing.describe": effect.Reads | effect.InCluster | effect.Rehearsable,
 
-	"integration.throttled":     effect.Writes | effect.InCluster,
-	"integration.loginRejected": effect.Writes | effect.InCluster,
+	"outgoing.throttled":     effect.Writes | effect.InCluster,
+	"outgoing.loginRejected": effect.Writes | effect.InCluster,
 }
 
 // Operations returns, by name, the operations that services can call on connections: those of all connectors,
@@ -61,7 +61,7 @@ var Effects = effect.Declarations{
 func (m *Manager) Operations() map[string]service.Operation {
 	all := map[string]service.Operation{
 		"outgoing.ping": m.opPing, "outgoing.describe": m.opDescribe,
-		"integration.throttled": m.opThrottled, "integration.loginRejected": m.opLoginRejected,
+		"outgoing.throttled": m.opThrottled, "outgoing.loginRejected": m.opLoginRejected,
 	}
 	for name, op := range m.operations {
 		all[name] = func(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
