@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/internal/content"
+	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/promote"
@@ -56,11 +57,11 @@ func must[T any](value T, err error) func(*testing.T) T {
 func newRig(t *testing.T, current deploy.Source) *rig {
 	t.Helper()
 	r := &rig{t: t, store: must(sqldb.Open(t.Context(), sqldb.Config{DSN: "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")}))(t)}
-	engine, registry := must(quickjs.New(quickjs.Config{LoadTimeout: testkit.Patience, StuckAfter: testkit.Patience, MemoryPerVM: 32 << 20}))(t), service.NewRegistry()
+	engine, registry := must(quickjs.New(quickjs.Config{Models: generate.Load, LoadTimeout: testkit.Patience, StuckAfter: testkit.Patience, MemoryPerVM: 32 << 20}))(t), service.NewRegistry()
 	var manager *deploy.Manager
 	var err error
 	r.deployer, manager, err = deploy.New(deploy.Config{
-		Store: r.store, Engines: deploy.Engines{"typescript": engine}, Registry: registry,
+		Store: r.store, Engines: deploy.Engines{"typescript": engine}, Registry: registry, Generate: effective.Code,
 		Changed: func(ctx context.Context, _ int64) error {
 			manager.Apply(ctx, must(r.store.Load(ctx))(t))
 			return nil
