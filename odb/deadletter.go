@@ -11,6 +11,9 @@ type DeadLetters interface {
 	// PutDeadLetter stores a dead letter, replacing one with the same ID. The error is Conflict
 	// if a new one would exceed the capacity of its channel, which limit names.
 	PutDeadLetter(ctx context.Context, letter DeadLetter, limit QueueLimit) error
+	// PutDeadLetters is like PutDeadLetter for several of one channel, with distinct IDs. [MaxBatch] and [MaxBatchBytes]
+	// apply. After an error, any of them may be stored.
+	PutDeadLetters(ctx context.Context, letters []DeadLetter, limit QueueLimit) error
 	// DeadLetter returns a dead letter with its body, or NotFound.
 	DeadLetter(ctx context.Context, id string) (DeadLetter, error)
 	// ListDeadLetters returns dead letters without their bodies, by descending At and ID unless

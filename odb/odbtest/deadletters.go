@@ -27,6 +27,25 @@ func (d *durable) letters(want map[string]int64) {
 	}
 }
 
+func severalDeadLetters(t *testing.T, d *durable) {
+	limit := odb.QueueLimit{MaxMessages: 3, MaxBytes: 6}
+	put := func(letters ...odb.DeadLetter) error { return d.PutDeadLetters(d.ctx(), letters, limit) }
+	d.ok(put(letter("a", "one", 1, "12"), letter("b", "one", 2, "34")))
+	d.ok(put(letter("b", "one", 2, "xy"), letter("c", "one", 3, "56"))) // the replaced one does not count twice
+	if got, err := d.DeadLetter(d.ctx(), "b"); err != nil || string(got.Body) != "xy" {
+		t.Errorf("got %+v, %v; want the second body", got, err)
+	}
+	if err := put(letter("d", "one", 4, ""), letter("e", "one", 5, "")); odb.KindOf(err) != odb.Conflict {
+		t.Errorf("too many letters: %v", err)
+	}
+	for _, second := range []odb.DeadLetter{letter("f", "two", 7, ""), letter("g", "three", 7, "")} {
+		if err := put(letter("f", "two", 6, ""), second); odb.KindOf(err) != odb.Invalid {
+			t.Errorf("a repeated ID, or another channel: %v", err)
+		}
+	}
+	d.letters(map[string]int64{"one": 3})
+}
+
 func deadLetterLife(t *testing.T, d *durable) {
 	limit := odb.QueueLimit{MaxMessages: 2, MaxBytes: 10}
 	d.ok(d.PutDeadLetter(d.ctx(), letter("a", "one", 1, "12345"), limit))

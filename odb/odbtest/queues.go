@@ -29,6 +29,7 @@ func durableTests() map[string]func(*testing.T, *world) {
 		"queues/sizes":                  queueSizes,
 		"queues/random settlements":     randomSettlements,
 		"queues/concurrent publishers":  concurrentPublishers,
+		"dead letters/several":          severalDeadLetters,
 		"dead letters/life":             deadLetterLife,
 		"dead letters/pages":            deadLetterPages,
 		"dead letters/concurrent limit": concurrentDeadLetters,

@@ -1,8 +1,10 @@
 package replica
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"sync"
 
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/replica/comparison"
@@ -179,6 +181,24 @@ func (s *Store) PutDeadLetter(ctx context.Context, letter odb.DeadLetter, limit 
 		return err
 	}
 	return s.execMessageCommand(ctx, "store dead letter", letter.ID, deadLetter{letter, limit})
+}
+
+// PutDeadLetters stores each dead letter with its own command, which every release can apply.
+func (s *Store) PutDeadLetters(ctx context.Context, letters []odb.DeadLetter, limit odb.QueueLimit) error {
+	if err := sqldb.CheckDeadLetters(letters); err != nil {
+		return err
+	}
+	var failures [maxMessageCommands]error
+	var workers sync.WaitGroup
+	for first := range failures {
+		workers.Go(func() {
+			for i := first; i < len(letters) && failures[first] == nil; i += maxMessageCommands {
+				failures[first] = s.PutDeadLetter(ctx, letters[i], limit)
+			}
+		})
+	}
+	workers.Wait()
+	return cmp.Or(failures[:]...)
 }
 
 // DeadLetter returns a dead letter with its body.

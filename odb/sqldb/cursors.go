@@ -45,13 +45,22 @@ func (db *DB) WriteCursor(ctx context.Context, name string, fence odb.Lease, ent
 			return err
 		}
 		for _, e := range entries {
-			t.queue(deleteCursorEntry, name, e.Key)
-			if len(e.Value) > 0 {
-				t.queue(insertCursorEntry, name, e.Key, t.now, t.bytes(e.Value))
-			}
+			t.putCursorEntry(name, e)
 		}
 		return nil
 	})
+}
+
+// putCursorEntry replaces or deletes an entry. An upsert leaves the index unchanged, so it writes fewer pages.
+func (t *durableTx) putCursorEntry(name string, e odb.CursorEntry) {
+	if len(e.Value) > 0 && t.pool.stmts[upsertCursorEntry] != nil {
+		t.queue(upsertCursorEntry, name, e.Key, t.now, t.bytes(e.Value))
+		return
+	}
+	t.queue(deleteCursorEntry, name, e.Key)
+	if len(e.Value) > 0 {
+		t.queue(insertCursorEntry, name, e.Key, t.now, t.bytes(e.Value))
+	}
 }
 
 // ReadCursor implements [odb.Cursors].

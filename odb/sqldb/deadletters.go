@@ -18,32 +18,64 @@ func CheckDeadLetter(letter odb.DeadLetter) error {
 	return faults.Err("store dead letter", "")
 }
 
-// PutDeadLetter implements [odb.DeadLetters]. Writers lock a dead letter before its channel's count.
+// CheckDeadLetters is [CheckDeadLetter] for the arguments of [odb.DeadLetters.PutDeadLetters].
+func CheckDeadLetters(letters []odb.DeadLetter) error {
+	var faults odb.Faults
+	seen, bytes := make(map[string]bool, len(letters)), 0
+	for _, letter := range letters {
+		if err := CheckDeadLetter(letter); err != nil {
+			return err
+		}
+		if seen[letter.ID] || letter.Channel != letters[0].Channel {
+			faults.Add("/id", "%q is repeated, or belongs to another channel than the first", letter.ID)
+		}
+		seen[letter.ID] = true
+		bytes += max(0, len(letter.Body)-odb.EncryptionOverhead)
+	}
+	checkBatch(&faults, len(letters), bytes)
+	return faults.Err("store dead letter", "")
+}
+
+// PutDeadLetter implements [odb.DeadLetters].
 func (db *DB) PutDeadLetter(ctx context.Context, letter odb.DeadLetter, limit odb.QueueLimit) error {
+	return db.PutDeadLetters(ctx, []odb.DeadLetter{letter}, limit)
+}
+
+// PutDeadLetters implements [odb.DeadLetters] with one transaction. Writers lock dead letters before their channel's count.
+func (db *DB) PutDeadLetters(ctx context.Context, all []odb.DeadLetter, limit odb.QueueLimit) error {
 	const op = "store dead letter"
-	if err := CheckDeadLetter(letter); err != nil {
+	if err := CheckDeadLetters(all); err != nil || len(all) == 0 {
 		return err
 	}
-	size := int64(len(letter.Body))
-	return db.changeDurable(ctx, op, letter.ID, func(t *durableTx) error {
-		replaced, err := t.removeDeadLetter(letter.ID)
-		if err != nil {
-			return err
+	first := all[0]
+	return db.changeDurable(ctx, op, first.ID, func(t *durableTx) error {
+		var added, addedBytes, allBytes int64
+		for _, letter := range all {
+			replaced, err := t.removeDeadLetter(letter.ID)
+			if err != nil {
+				return err
+			}
+			size := int64(len(letter.Body))
+			if allBytes += size; !replaced {
+				added, addedBytes = added+1, addedBytes+size
+			}
 		}
 		var letters, bytes int64
-		counted, err := t.has(lockDeadCount, []any{letter.Channel}, &letters, &bytes)
+		counted, err := t.has(lockDeadCount, []any{first.Channel}, &letters, &bytes)
 		if err != nil {
 			return err
 		}
-		if !replaced && exceeds(limit, letters+1, bytes+size) {
-			return odb.Errorf(odb.Conflict, op, letter.ID,
+		if added > 0 && exceeds(limit, letters+added, bytes+addedBytes) {
+			return odb.Errorf(odb.Conflict, op, first.ID,
 				"the channel has reached its limit with %d dead letters of %d bytes; resend or discard some", letters, bytes)
 		}
 		if !counted {
-			t.queue(insertDeadCount, letter.Channel)
+			t.queue(insertDeadCount, first.Channel)
 		}
-		t.queue(insertDeadLetter, letter.ID, letter.Channel, micros(letter.At), size, t.bytes(letter.Summary), t.bytes(letter.Body))
-		t.queue(updateDeadCount, int64(1), size, letter.Channel)
+		for _, letter := range all {
+			t.queue(insertDeadLetter, letter.ID, letter.Channel, micros(letter.At), int64(len(letter.Body)), t.bytes(letter.Summary), t.bytes(letter.Body))
+		}
+		t.queue(updateDeadCount, int64(len(all)), allBytes, first.Channel)
 		return nil
 	})
 }

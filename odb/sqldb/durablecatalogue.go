@@ -129,10 +129,13 @@ func deadLetterTexts() map[statement]sqlText {
 }
 
 func cursorTexts() map[statement]sqlText {
+	insert := `INSERT INTO odb_cursor (name, entry, at_us, body) VALUES ` + list(4)
+	upsert := insert + ` ON CONFLICT (name, entry) DO UPDATE SET at_us = excluded.at_us, body = excluded.body`
 	return map[statement]sqlText{
 		lockFence:         locking(`SELECT term FROM odb_lease WHERE name = ? AND holder = ? AND term = ?`),
 		readCursor:        {all: `SELECT entry, body FROM odb_cursor WHERE name = ? AND entry > ? ORDER BY entry {LIMIT}`},
-		insertCursorEntry: {all: `INSERT INTO odb_cursor (name, entry, at_us, body) VALUES ` + list(4)},
+		insertCursorEntry: {all: insert},
+		upsertCursorEntry: {by: map[string]string{"sqlite": upsert, "postgres": upsert}},
 		deleteCursorEntry: {all: `DELETE FROM odb_cursor WHERE name = ? AND entry = ?`},
 		deleteCursor:      {all: `DELETE FROM odb_cursor WHERE name = ?`},
 		firstCursor:       {all: `SELECT MIN(name) FROM odb_cursor`},

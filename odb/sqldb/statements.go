@@ -273,6 +273,7 @@ const (
 	lockFence
 	readCursor
 	insertCursorEntry
+	upsertCursorEntry
 	deleteCursorEntry
 	deleteCursor
 	firstCursor

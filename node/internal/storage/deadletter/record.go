@@ -4,12 +4,14 @@ import (
 	"context"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/odb"
 )
 
 const (
@@ -91,10 +93,43 @@ func RecordOwner(integration string) string {
 // IsRecordOwner reports whether an ID is a [RecordOwner].
 func IsRecordOwner(id string) bool { return strings.HasPrefix(id, recordOwnerPrefix) }
 
-// PutRecord stores a rejected record, and replaces one with the same key.
-func (s *Store) PutRecord(ctx context.Context, l Letter, d *connector.Delivery) error {
-	_, err := s.write(ctx, &l, d)
-	return err
+// Rejected is a rejected record in the form in which it is stored.
+type Rejected struct {
+	Letter
+	Message *connector.Delivery
+}
+
+// maxRecordsAtOnce bounds the time of one request to an ODB that stores each record separately.
+const maxRecordsAtOnce = 100
+
+// PutRecords stores the first few rejected records of one integration with one transaction, and returns their number.
+// Each replaces an earlier one with its key.
+func (s *Store) PutRecords(ctx context.Context, records []Rejected) (stored int, _ error) {
+	var rows []odb.DeadLetter
+	size := 0
+	for _, r := range records[:min(len(records), maxRecordsAtOnce)] {
+		isRepeated := slices.ContainsFunc(rows, func(row odb.DeadLetter) bool { return row.ID == r.Key })
+		if isRepeated || size > odb.MaxBatchBytes-partSize {
+			break
+		}
+		firstPart, err := s.writeParts(ctx, &r.Letter, r.Message)
+		if err != nil {
+			return 0, err
+		}
+		row, err := mainRowOf(r.Letter, firstPart)
+		if err != nil {
+			return 0, err
+		}
+		rows, size = append(rows, row), size+len(row.Body)
+	}
+	if len(rows) == 0 {
+		return 0, nil
+	}
+	if err := s.putRows(ctx, rows...); err != nil {
+		return 0, err
+	}
+	s.requestRecount()
+	return len(rows), nil
 }
 
 // Replace stores another message, and the changes that the caller has made to c.Letter.

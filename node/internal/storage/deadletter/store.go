@@ -102,7 +102,15 @@ func (s *Store) Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d 
 }
 
 // write stores all rows of a dead letter, sets l.Parts, and returns the part that the main row holds.
-func (s *Store) write(ctx context.Context, l *Letter, d *connector.Delivery) (firstPart []byte, _ error) {
+func (s *Store) write(ctx context.Context, l *Letter, d *connector.Delivery) (firstPart []byte, err error) {
+	if firstPart, err = s.writeParts(ctx, l, d); err != nil {
+		return nil, err
+	}
+	return firstPart, s.writeMainRow(ctx, *l, firstPart)
+}
+
+// writeParts is like [Store.write], but omits the main row.
+func (s *Store) writeParts(ctx context.Context, l *Letter, d *connector.Delivery) (firstPart []byte, _ error) {
 	content, err := encodeMessage(d)
 	if err != nil {
 		return nil, err
@@ -110,12 +118,12 @@ func (s *Store) write(ctx context.Context, l *Letter, d *connector.Delivery) (fi
 	parts := slices.Collect(slices.Chunk(content, partSize))
 	for i, part := range parts[1:] {
 		row := odb.DeadLetter{ID: partID(l.Key, i), Channel: l.ChannelID + partChannelSuffix, At: partRowTime, Summary: []byte("{}"), Body: part}
-		if err := s.putRow(ctx, row); err != nil {
+		if err := s.putRows(ctx, row); err != nil {
 			return nil, err
 		}
 	}
 	l.Parts = len(parts) - 1
-	return parts[0], s.writeMainRow(ctx, *l, parts[0])
+	return parts[0], nil
 }
 
 // Import copies a dead letter from another ODB, given its main row.
@@ -124,7 +132,7 @@ func (s *Store) Import(ctx context.Context, from odb.DeadLetters, row odb.DeadLe
 	for i := range l.Parts {
 		part, err := from.DeadLetter(ctx, partID(l.Key, i))
 		if err == nil {
-			err = s.putRow(ctx, part)
+			err = s.putRows(ctx, part)
 		}
 		if err != nil {
 			return err
@@ -137,9 +145,20 @@ func (s *Store) Import(ctx context.Context, from odb.DeadLetters, row odb.DeadLe
 // partID returns the row ID of an additional part of a large message.
 func partID(key string, index int) string { return key + "p" + strconv.Itoa(index) }
 
-// writeMainRow stores the row with a dead letter's summary and the first part of its message. It
-// truncates long summary fields.
+// writeMainRow stores the row with a dead letter's summary and the first part of its message.
 func (s *Store) writeMainRow(ctx context.Context, l Letter, firstPart []byte) error {
+	row, err := mainRowOf(l, firstPart)
+	if err == nil {
+		err = s.putRows(ctx, row)
+	}
+	if err == nil {
+		s.requestRecount()
+	}
+	return err
+}
+
+// mainRowOf truncates long summary fields.
+func mainRowOf(l Letter, firstPart []byte) (odb.DeadLetter, error) {
 	l.Source, l.Error, l.Code, l.Type, l.Location = textlimit.Bytes(l.Source, maxTextBytes), textlimit.Bytes(l.Error, maxTextBytes), fmt.Sprintf("%.100s", l.Code), fmt.Sprintf("%.100s", l.Type), fmt.Sprintf("%.200s", l.Location)
 	l.Outgoing = l.Outgoing[:min(len(l.Outgoing), 10)]
 	summary, err := json.Marshal(l)
@@ -151,17 +170,14 @@ func (s *Store) writeMainRow(ctx context.Context, l Letter, firstPart []byte) er
 		summary, err = json.Marshal(l.withoutCause())
 	}
 	if err != nil {
-		return fmt.Errorf("encode the dead letter: %w", err)
+		return odb.DeadLetter{}, fmt.Errorf("encode the dead letter: %w", err)
 	}
-	if err = s.putRow(ctx, odb.DeadLetter{ID: l.Key, Channel: l.ChannelID, At: l.At, Summary: summary, Body: firstPart}); err == nil {
-		s.requestRecount()
-	}
-	return err
+	return odb.DeadLetter{ID: l.Key, Channel: l.ChannelID, At: l.At, Summary: summary, Body: firstPart}, nil
 }
 
-// putRow stores one row, subject to [MaxLetters] and [MaxBytes].
-func (s *Store) putRow(ctx context.Context, row odb.DeadLetter) error {
-	err := s.cfg.Letters.PutDeadLetter(ctx, row, odb.QueueLimit{Queue: row.Channel, MaxMessages: MaxLetters, MaxBytes: MaxBytes})
+// putRows stores rows of one channel, subject to [MaxLetters] and [MaxBytes].
+func (s *Store) putRows(ctx context.Context, rows ...odb.DeadLetter) error {
+	err := s.cfg.Letters.PutDeadLetters(ctx, rows, odb.QueueLimit{Queue: rows[0].Channel, MaxMessages: MaxLetters, MaxBytes: MaxBytes})
 	if _, lowDisk := errors.AsType[*odb.LowDisk](err); odb.KindOf(err) == odb.Conflict && !lowDisk {
 		return fmt.Errorf("the channel has reached its limit of %d dead letters or %s; resend or discard some: %w", MaxLetters, odb.Size(MaxBytes), err)
 	}

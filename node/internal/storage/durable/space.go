@@ -32,13 +32,17 @@ func storedSize(publications []odb.Publication) (bytes int64) {
 // checkDeadLetterSpace returns an error if disk space is too low to store a dead letter. If the channel has
 // messages queued in the ODB, the dead letter replaces one of them, so it may use the disk reserve. Other dead
 // letters may not use the reserve, because their messages can stay in the source system.
-func (s *Store) checkDeadLetterSpace(ctx context.Context, letter odb.DeadLetter) error {
-	low := s.CheckSpace(ctx, int64(len(letter.Summary)+len(letter.Body)+rowOverhead))
+func (s *Store) checkDeadLetterSpace(ctx context.Context, letters []odb.DeadLetter) error {
+	size := 0
+	for _, letter := range letters {
+		size += len(letter.Summary) + len(letter.Body) + rowOverhead
+	}
+	low := s.CheckSpace(ctx, int64(size))
 	if low == nil {
 		return nil
 	}
 	states, err := s.QueueStates(ctx)
-	if err != nil || slices.ContainsFunc(states, func(q odb.QueueState) bool { return q.Queue == letter.Channel && q.Messages > 0 }) {
+	if err != nil || slices.ContainsFunc(states, func(q odb.QueueState) bool { return q.Queue == letters[0].Channel && q.Messages > 0 }) {
 		return err
 	}
 	return low

@@ -138,20 +138,29 @@ func (s *Store) MoveQueue(ctx context.Context, from, to string, limit int) (int,
 }
 
 // PutDeadLetter implements [odb.DeadLetters].
-func (s *Store) PutDeadLetter(ctx context.Context, letter odb.DeadLetter, limit odb.QueueLimit) (err error) {
-	if err := s.useCurrentKey(ctx, "store dead letter"); err != nil {
+func (s *Store) PutDeadLetter(ctx context.Context, letter odb.DeadLetter, limit odb.QueueLimit) error {
+	return s.PutDeadLetters(ctx, []odb.DeadLetter{letter}, limit)
+}
+
+// PutDeadLetters implements [odb.DeadLetters].
+func (s *Store) PutDeadLetters(ctx context.Context, letters []odb.DeadLetter, limit odb.QueueLimit) (err error) {
+	if err := s.useCurrentKey(ctx, "store dead letter"); err != nil || len(letters) == 0 {
 		return err
 	}
-	if err := s.checkDeadLetterSpace(ctx, letter); err != nil {
+	if err := s.checkDeadLetterSpace(ctx, letters); err != nil {
 		return err
 	}
-	if letter.Summary, err = s.encrypt(odb.PayloadRef{Kind: odb.PayloadDeadLetterSummary, Name: letter.ID}, letter.Summary); err != nil {
-		return err
+	encrypted := make([]odb.DeadLetter, len(letters))
+	for i, letter := range letters {
+		if letter.Summary, err = s.encrypt(odb.PayloadRef{Kind: odb.PayloadDeadLetterSummary, Name: letter.ID}, letter.Summary); err != nil {
+			return err
+		}
+		if letter.Body, err = s.encrypt(odb.PayloadRef{Kind: odb.PayloadDeadLetterBody, Name: letter.ID}, letter.Body); err != nil {
+			return err
+		}
+		encrypted[i] = letter
 	}
-	if letter.Body, err = s.encrypt(odb.PayloadRef{Kind: odb.PayloadDeadLetterBody, Name: letter.ID}, letter.Body); err != nil {
-		return err
-	}
-	return s.exec("store dead letter", func(d odb.Durable) error { return d.PutDeadLetter(ctx, letter, limit) })
+	return s.exec("store dead letter", func(d odb.Durable) error { return d.PutDeadLetters(ctx, encrypted, limit) })
 }
 
 // DeadLetter implements [odb.DeadLetters].

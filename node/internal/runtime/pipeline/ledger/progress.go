@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
+	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
 )
@@ -132,7 +133,7 @@ type progress struct {
 	unread     bool // the ODB was unavailable when the run began, so it may have another header
 	dirty      bool
 	newMarks   marks
-	newLetters []letter
+	newLetters []deadletter.Rejected
 
 	newResponses []odb.CursorEntry
 }

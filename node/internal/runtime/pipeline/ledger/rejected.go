@@ -42,12 +42,6 @@ func errTooManyRejected() error {
 		"more than %d records were rejected; correct the integration or the input, then resend the message and its rejected records", MaxRejected)
 }
 
-// letter is a rejection in the form in which it is stored.
-type letter struct {
-	deadletter.Letter
-	message *connector.Delivery
-}
-
 func resendOf(ctx context.Context, c *deadletter.Claim) (*store.Resend, error) {
 	message, err := c.Message(ctx)
 	if err != nil {
@@ -152,11 +146,11 @@ func (l *Ledger) reject(ctx context.Context, a *attempt, in store.Commit) error 
 	return nil
 }
 
-func (l *Ledger) letterOf(a *attempt, r store.Rejection) (letter, error) {
+func (l *Ledger) letterOf(a *attempt, r store.Rejection) (deadletter.Rejected, error) {
 	const mediaType = "application/json"
 	body := encodeRecord(r.Record)
 	if len(body) > maxRecordBytes {
-		return letter{}, service.Errorf(http.StatusInternalServerError, service.CodeTooLarge, "a rejected record has %d bytes; the limit is %d", len(body), maxRecordBytes)
+		return deadletter.Rejected{}, service.Errorf(http.StatusInternalServerError, service.CodeTooLarge, "a rejected record has %d bytes; the limit is %d", len(body), maxRecordBytes)
 	}
 	meta, err := metaOf(r.State)
 	var set trace.Keys
@@ -164,13 +158,13 @@ func (l *Ledger) letterOf(a *attempt, r store.Rejection) (letter, error) {
 		set.Add(key)
 	}
 	o, record := a.origin, l.describe(a, r)
-	return letter{
+	return deadletter.Rejected{
 		Letter: deadletter.Letter{
 			ChannelID: deadletter.RecordOwner(a.integration), Channel: o.Channel, Transport: o.Transport, Source: o.Source, Service: o.Service, Version: o.Version,
 			Node: l.cfg.Node, CID: trace.NewCID(), Attempts: 1, Status: http.StatusUnprocessableEntity, Code: codeRejected, Error: record.String(),
 			Type: mediaType, Size: int64(len(body)), HasBody: true, Keys: set.List, Record: record,
 		},
-		message: &connector.Delivery{ID: r.ID, Type: mediaType, Time: a.Time, Body: body, Meta: meta},
+		Message: &connector.Delivery{ID: r.ID, Type: mediaType, Time: a.Time, Body: body, Meta: meta},
 	}, err
 }
 
@@ -195,16 +189,17 @@ func (l *Ledger) rejectAgain(ctx context.Context, a *attempt, r store.Rejection)
 }
 
 func (l *Ledger) storeLetters(ctx context.Context, p *progress) error {
-	put := func(ctx context.Context, d letter) error { return l.cfg.Letters.PutRecord(ctx, d.Letter, d.message) }
 	for len(p.newLetters) > 0 {
-		batch := p.newLetters[:min(len(p.newLetters), parallelWrites)]
-		if err := inParallel(ctx, batch, put); err != nil {
+		requestCtx, cancel := context.WithTimeout(ctx, storeTimeout)
+		stored, err := l.cfg.Letters.PutRecords(requestCtx, p.newLetters)
+		cancel()
+		if err != nil {
 			return err
 		}
-		for _, d := range batch {
+		for _, d := range p.newLetters[:stored] {
 			l.cfg.Messages().AddRejected(d.Letter)
 		}
-		p.newLetters = p.newLetters[len(batch):]
+		p.newLetters = p.newLetters[stored:]
 	}
 	return nil
 }

@@ -240,7 +240,7 @@ func (l *Ledger) replace(ctx context.Context, a *attempt, r store.Rejection) err
 	first := claims[0]
 	d.Key, d.At, d.CID, d.Resends = first.Key, first.At, first.CID, first.Resends
 	first.Letter = d.Letter
-	if err := first.Replace(ctx, d.message); err != nil {
+	if err := first.Replace(ctx, d.Message); err != nil {
 		return err
 	}
 	return l.remove(ctx, claims[1:], messageapi.Resent{Outcome: messageapi.ResolvedByDiscard})
