@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/payload/fileops"
 	"signalbox.internal/node/internal/platform/datadir"
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/rehearse"
 	"signalbox.internal/node/internal/storage/purge"
 	"signalbox.internal/node/internal/telemetry/messagelog"
@@ -89,6 +90,7 @@ func (n *Node) trials() *rehearse.Runner {
 		Messages: n.failures,
 		Services: n.services,
 		Timeout:  n.cfg.ServiceTimeout,
+		Memory:   pipeline.MemoryLimit(n.cfg.ServiceMemory),
 		Spool:    n.spool,
 		Local:    fileops.Operations(filepath.Join(n.cfg.Dir, datadir.Spool)),
 		External: []map[string]service.Operation{

@@ -213,7 +213,7 @@ func limits() []setting {
 		},
 		{
 			key: "service_memory", def: "32MiB", shared: true,
-			help:  "Memory limit for each virtual machine of a deployed service. A call that exceeds it is stopped. The input of a call is limited to half of this size.",
+			help:  "Memory limit for each virtual machine of a deployed service, and for what an integration computes from one record. A call that exceeds it is stopped. The input of a call is limited to half of this size.",
 			field: func(c *Config) value { return sizeValue{&c.ServiceMemory, 4 << 20, 4 << 30} },
 		},
 		{

@@ -21,7 +21,7 @@ type frame struct {
 }
 
 // checkInterval is the work after which a function checks whether its call has ended.
-const checkInterval = 1 << 16
+const checkInterval = 4 << 10
 
 // hold evaluates an expression whose result remains in use, and counts that.
 func (f *frame) hold(eval evaluator) (any, error) {

@@ -39,7 +39,9 @@ func hl7Repetitions(from expr.Expr, name string) expr.Expr {
 
 func hl7Values(from expr.Expr, p model.Path) expr.Expr {
 	path := pathOf(p)
-	return expr.Apply(named("hl7Values", p.String()), func(v any) (any, error) { return recordfield.HL7Values(v, path) }, from)
+	return expr.InRun(named("hl7Values", p.String()), func(run *pipeline.Run, v any) (any, error) {
+		return recordfield.HL7Values(v, path, run.Memory.Record())
+	}, from)
 }
 
 // patchHL7 returns the starting message with the changes of a target.
@@ -49,7 +51,7 @@ func patchHL7(p *hl7Patch, cleared []string, values expr.Expr) expr.Expr {
 		options.Example = value.AsObject(value.From(p.example))
 	}
 	patch := hl7map.Patch(options)
-	return expr.WithMeta(named("hl7Patch", options), func(_ *pipeline.Run, record any, meta *pipeline.Meta, values any) (any, error) {
-		return patch(record, value.AsObject(values), meta)
+	return expr.WithMeta(named("hl7Patch", options), func(run *pipeline.Run, record any, meta *pipeline.Meta, values any) (any, error) {
+		return patch(record, value.AsObject(values), meta, run.Memory.Record())
 	}, expr.Record, values)
 }

@@ -19,16 +19,17 @@ const (
 // bounds what a model can make of a record, as it bounds a script.
 type MemoryLimit int
 
+// Bytes returns the limit.
+func (l MemoryLimit) Bytes() int { return cmp.Or(int(l), defaultMemoryLimit) }
+
 // Record returns the budget for what one step or target computes from a record.
 func (l MemoryLimit) Record() Budget {
-	limit := cmp.Or(int(l), defaultMemoryLimit)
-	return Budget{left: limit, limit: limit, subject: "a record"}
+	return Budget{left: l.Bytes(), limit: l.Bytes(), subject: "a record"}
 }
 
 // Batch returns the budget for the records of a batch and their results.
 func (l MemoryLimit) Batch() Budget {
-	limit := cmp.Or(int(l), defaultMemoryLimit)
-	return Budget{left: batchFactor * limit, limit: limit, subject: "a batch of records"}
+	return Budget{left: batchFactor * l.Bytes(), limit: l.Bytes(), subject: "a batch of records"}
 }
 
 // Budget counts bytes. Exceeding it fails the attempt.

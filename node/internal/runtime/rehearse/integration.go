@@ -53,7 +53,7 @@ func (r *Runner) PreviewIntegration(ctx context.Context, p IntegrationPreview) (
 	if err != nil {
 		return SampleResult{}, fmt.Errorf("prepare preview: %w", err)
 	}
-	invoker := service.NewInvoker(service.Config{Registry: services, Host: host.With(rec.stores(&p)), Tracer: trace.New(rec), Log: slog.New(rec), Timeout: r.cfg.Timeout, Spool: r.cfg.Spool})
+	invoker := service.NewInvoker(service.Config{Registry: services, Host: host.With(r.cfg.Memory).With(rec.stores(&p)), Tracer: trace.New(rec), Log: slog.New(rec), Timeout: r.cfg.Timeout, Spool: r.cfg.Spool})
 	reply, err := invoker.Invoke(ctx, &service.Call{Service: p.Service, Channel: "admin", Input: input, Blobs: blobs})
 	out := withOutput(SampleResult{}, reply, err)
 	rec.mu.Lock()

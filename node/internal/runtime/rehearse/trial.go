@@ -16,6 +16,7 @@ import (
 
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/secrets"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
@@ -43,6 +44,7 @@ type Config struct {
 	Local    map[string]service.Operation   // operations without effects outside the call
 	External []map[string]service.Operation // operations that only a live trial may run
 	Timeout  time.Duration                  // of services that set none
+	Memory   pipeline.MemoryLimit
 	Spool    *service.Spool
 	// PeekCache replaces cache.get in a rehearsal, and must not count as a use of the item.
 	PeekCache service.Operation
@@ -104,7 +106,7 @@ func (r *Runner) call(ctx context.Context, src deploy.Source, c *service.Call, l
 		return trialapi.Trial{}, fmt.Errorf("prepare trial: %w", err)
 	}
 	invoker := service.NewInvoker(service.Config{
-		Registry: services, Host: host.With(rec.stores(nil)), Tracer: trace.New(rec), Log: slog.New(rec), Timeout: r.cfg.Timeout, Spool: r.cfg.Spool,
+		Registry: services, Host: host.With(r.cfg.Memory).With(rec.stores(nil)), Tracer: trace.New(rec), Log: slog.New(rec), Timeout: r.cfg.Timeout, Spool: r.cfg.Spool,
 	})
 	start := time.Now()
 	reply, err := invoker.Invoke(ctx, c)

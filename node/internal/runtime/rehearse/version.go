@@ -38,7 +38,7 @@ func (r *Runner) newVersion(ctx context.Context, snap *odb.Snapshot, sources []d
 		return nil, err
 	}
 	return &version{services: services, invoker: service.NewInvoker(service.Config{
-		Registry: services.Registry, Host: host.With(store.Provider(rehearsalStore)), Log: slog.New(slog.DiscardHandler), Timeout: r.cfg.Timeout, Spool: r.cfg.Spool,
+		Registry: services.Registry, Host: host.With(r.cfg.Memory).With(store.Provider(rehearsalStore)), Log: slog.New(slog.DiscardHandler), Timeout: r.cfg.Timeout, Spool: r.cfg.Spool,
 	})}, nil
 }
 

@@ -1,6 +1,7 @@
 package field
 
 import (
+	"errors"
 	"regexp"
 	"slices"
 	"strings"
@@ -181,8 +182,7 @@ func ExpectAnyValue(paths []pipeline.Path, format string) func(record any) error
 
 func isFilled(v any, path pipeline.Path, format string) (_ bool, err error) {
 	if isHL7Field(path, format) {
-		values, err := HL7Values(v, anyOccurrence(path))
-		return !IsEmpty(values), err
+		return hasHL7Value(v, anyOccurrence(path))
 	}
 	for i, step := range path {
 		name, isName := step.(string)
@@ -195,6 +195,21 @@ func isFilled(v any, path pipeline.Path, format string) (_ bool, err error) {
 		}
 	}
 	return !IsEmpty(v), nil
+}
+
+var errFound = errors.New("a value was found")
+
+func hasHL7Value(message any, path pipeline.Path) (bool, error) {
+	err := eachHL7Value(message, path, func(v any) error {
+		if IsEmpty(v) {
+			return nil
+		}
+		return errFound
+	})
+	if errors.Is(err, errFound) {
+		return true, nil
+	}
+	return false, err
 }
 
 // anyOccurrence reads a field of a segment that is not a list from all occurrences, because each target may use another one.

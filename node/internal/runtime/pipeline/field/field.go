@@ -220,58 +220,61 @@ func flatten(lists []any) []any {
 	return elements
 }
 
-// HL7Values is like [ValuesAt] for an HL7 message, or for an element of one.
-func HL7Values(from any, path pipeline.Path) ([]any, error) {
+// HL7Values is like [ValuesAt] for an HL7 message, or for an element of one. A path such as OBX[].PID-3 repeats a
+// value for each element, so it needs a budget.
+func HL7Values(from any, path pipeline.Path, budget pipeline.Budget) ([]any, error) {
+	values := []any{}
+	err := eachHL7Value(from, path, func(v any) error {
+		values = append(values, v)
+		return budget.Add(v)
+	})
+	if err != nil {
+		return nil, err
+	}
+	return values, nil
+}
+
+// eachHL7Value stops at the first error of visit.
+func eachHL7Value(from any, path pipeline.Path, visit func(v any) error) error {
 	if len(path) == 0 {
-		return []any{from}, nil
+		return visit(from)
 	}
 	name := value.String(path[0])
+	inItem := func(item any) error { return eachHL7Value(item, path[2:], visit) }
 	switch {
 	case strings.HasPrefix(name, "$") && name != "$rows":
-		return ValuesAt(from, path)
+		values, err := ValuesAt(from, path)
+		return visitAll(values, err, visit)
 	case len(path) == 1 || path[1] != pipeline.Each:
-		v, err := hl7map.Field(from, name, false)
-		return []any{v}, err
+		return visitField(from, name, visit)
 	case strings.Contains(name, "-"):
-		return repetitionValues(from, name, path[2:])
+		var part strings.Builder
+		for _, step := range path[2:] {
+			part.WriteString("." + value.String(step))
+		}
+		repetitions, err := hl7map.Repetitions(from, name)
+		return visitAll(repetitions, err, func(item any) error {
+			return visitField(item, value.AsString(value.Get(item, "$repetition"))+part.String(), visit)
+		})
 	case name == "$rows":
-		return hl7ValuesOfEach(List(value.Get(from, name)), path[2:])
+		return visitAll(List(value.Get(from, name)), nil, inItem)
 	}
 	segments, err := hl7map.Segments(from, name)
-	if err != nil {
-		return nil, err
-	}
-	return hl7ValuesOfEach(segments, path[2:])
+	return visitAll(segments, err, inItem)
 }
 
-func hl7ValuesOfEach(items []any, path pipeline.Path) ([]any, error) {
-	values := make([]any, 0, len(items))
-	for _, item := range items {
-		own, err := HL7Values(item, path)
-		if err != nil {
-			return nil, err
-		}
-		values = append(values, own...)
+func visitField(from any, path string, visit func(v any) error) error {
+	v, err := hl7map.Field(from, path, false)
+	if err != nil {
+		return err
 	}
-	return values, nil
+	return visit(v)
 }
 
-// repetitionValues reads a part of each repetition of an HL7 field.
-func repetitionValues(from any, name string, part pipeline.Path) ([]any, error) {
-	items, err := hl7map.Repetitions(from, name)
-	if err != nil {
-		return nil, err
+// visitAll returns err, unless that is nil.
+func visitAll(values []any, err error, visit func(v any) error) error {
+	for i := 0; err == nil && i < len(values); i++ {
+		err = visit(values[i])
 	}
-	var suffix strings.Builder
-	for _, step := range part {
-		suffix.WriteString("." + value.String(step))
-	}
-	values := make([]any, len(items))
-	for i, item := range items {
-		path := value.AsString(value.Get(item, "$repetition")) + suffix.String()
-		if values[i], err = hl7map.Field(item, path, false); err != nil {
-			return nil, err
-		}
-	}
-	return values, nil
+	return err
 }

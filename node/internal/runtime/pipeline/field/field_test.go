@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
+	"signalbox.internal/node/service"
 )
 
 func parse(t *testing.T, text string) any {
@@ -123,5 +124,17 @@ func TestFileNames(t *testing.T) {
 		if got := WithSuffix(name, "x/y"); got != want {
 			t.Errorf("%s: got %s, want %s", name, got, want)
 		}
+	}
+}
+
+func TestHL7ValuesEndAtTheMemoryLimit(t *testing.T) {
+	t.Parallel()
+	message := parse(t, `{"segments":[{"MSH":{}},{"PID":{"3":["`+strings.Repeat("x", 1000)+`","y"]}}`+strings.Repeat(`,{"OBX":{"1":"1"}}`, 100)+`]}`)
+	budget := pipeline.MemoryLimit(10_000).Record()
+	if values, err := HL7Values(message, pipeline.Path{"OBX", pipeline.Each, "OBX-1"}, budget); len(values) != 100 || err != nil {
+		t.Errorf("got %d values, %v", len(values), err)
+	}
+	if _, err := HL7Values(message, pipeline.Path{"OBX", pipeline.Each, "PID-3"}, budget); pipeline.Failure(err, service.CodeMemory) == nil {
+		t.Errorf("a field for each observation gives %v", err)
 	}
 }

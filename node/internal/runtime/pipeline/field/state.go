@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/hl7map"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
@@ -72,31 +71,6 @@ func ByState(results StateResults) func(state any) any {
 			return results.Nil
 		}
 		return results.Empty
-	}
-}
-
-// latestStates has the latest state of each computed field in a run.
-type latestStates map[*pipeline.ItemFunc[any]]latestState
-
-type latestState struct{ record, item, state any }
-
-// StepState caches the latest state of a computed field. Steps that each use several earlier ones would take
-// exponential time.
-func StepState(state pipeline.ItemFunc[any]) pipeline.ItemFunc[any] {
-	return func(run *pipeline.Run, record any, meta *pipeline.Meta, item any) (any, error) {
-		all := run.Shared[latestStates]()
-		if latest, ok := (*all)[&state]; ok && value.Same(latest.record, record) && value.Same(latest.item, item) {
-			return latest.state, nil
-		}
-		result, err := state(run, record, meta, item)
-		if err != nil {
-			return nil, err
-		}
-		if *all == nil {
-			*all = latestStates{}
-		}
-		(*all)[&state] = latestState{record, item, result}
-		return result, nil
 	}
 }
 

@@ -13,6 +13,8 @@ import (
 
 const header = `MSH|^~\&|LAB||||20270301||ORU^R01|1|P|2.5`
 
+var usual = pipeline.MemoryLimit(0).Record()
+
 func messageOf(t *testing.T, segments ...string) any {
 	t.Helper()
 	message, err := hl7.Parse(strings.Join(append([]string{header}, segments...), "\r"))
@@ -99,7 +101,7 @@ func TestPatch(t *testing.T) {
 	before := value.JSON(message)
 	patch := Patch(PatchOptions{Drop: []string{"NTE"}, Clear: []string{"PID-3.2"}})
 	rows := []any{value.Of("OBX-5", "x"), value.Of("OBX-5", nil)}
-	result, err := patch(message, value.Of("PID-5.2.2", "s", "PID-7", "", "ZAB-1", "z", "OBX", rows), nil)
+	result, err := patch(message, value.Of("PID-5.2.2", "s", "PID-7", "", "ZAB-1", "z", "OBX", rows), nil, usual)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -111,12 +113,12 @@ func TestPatch(t *testing.T) {
 		t.Error("only the unchanged result must have its origin, and be encodable")
 	}
 	for path, text := range map[string]string{"PID-5": "Müller", "MSH-18": "ASCII"} {
-		if result, err := patch(message, value.Of(path, text), nil); Encodable(result) || err != nil {
+		if result, err := patch(message, value.Of(path, text), nil, usual); Encodable(result) || err != nil {
 			t.Errorf("%s = %s counts as encodable, %v", path, text, err)
 		}
 	}
 	for path, want := range map[string]string{"OBX-5": "segment_ambiguous", "PV1-1": "segment_missing", "PID-5.1.1": "hl7_too_deep"} {
-		if got := outcome(patch(message, value.Of(path, []any{"a", "b"}), nil)); got != want {
+		if got := outcome(patch(message, value.Of(path, []any{"a", "b"}), nil, usual)); got != want {
 			t.Errorf("%s: got %s, want %s", path, got, want)
 		}
 	}

@@ -76,8 +76,8 @@ func WithOrigin(message *value.Object, origin any, encodable bool) *value.Object
 // Patch returns the function that builds a target's message. That changes fields and segments, and leaves everything
 // else as it was written. A key of its values is a path, or the name of a segment whose occurrences all change; an
 // absent value changes nothing. A message from an example gets the run's time, and an empty MSH-10 for the writer to fill.
-func Patch(options PatchOptions) func(record any, values *value.Object, meta *pipeline.Meta) (any, error) {
-	return func(record any, values *value.Object, meta *pipeline.Meta) (any, error) {
+func Patch(options PatchOptions) func(record any, values *value.Object, meta *pipeline.Meta, budget pipeline.Budget) (any, error) {
+	return func(record any, values *value.Object, meta *pipeline.Meta, budget pipeline.Budget) (any, error) {
 		start := record
 		if options.Example != nil {
 			start = options.Example
@@ -87,7 +87,7 @@ func Patch(options PatchOptions) func(record any, values *value.Object, meta *pi
 			return nil, err
 		}
 		for key, v := range values.All() {
-			if segments, err = options.apply(segments, key, v); err != nil {
+			if segments, err = options.apply(segments, key, v, &budget); err != nil {
 				return nil, err
 			}
 		}
@@ -124,17 +124,17 @@ func (o *PatchOptions) begin(start any, meta *pipeline.Meta) (draft, error) {
 	return segments, nil
 }
 
-func (o *PatchOptions) apply(segments draft, key string, v any) (draft, error) {
+func (o *PatchOptions) apply(segments draft, key string, v any, budget *pipeline.Budget) (draft, error) {
 	rows, isList := v.([]any)
 	switch {
 	case v == nil:
 		return segments, nil
 	case len(key) > 3:
-		return segments.set(key, v)
+		return segments.set(key, v, budget)
 	case o.Example != nil && isList:
-		return segments.repeat(key, rows)
+		return segments.repeat(key, rows, budget)
 	}
-	return segments, segments.setEach(key, v)
+	return segments, segments.setEach(key, v, budget)
 }
 
 func charsetOf(message any) any {
@@ -228,7 +228,7 @@ func (d draft) clear(p place) {
 }
 
 // set appends a missing Z segment. Any other has a fixed place, which only the message's structure defines.
-func (d draft) set(path string, v any) (draft, error) {
+func (d draft) set(path string, v any, budget *pipeline.Budget) (draft, error) {
 	p, err := validPlace(path)
 	if err != nil {
 		return nil, err
@@ -247,19 +247,19 @@ func (d draft) set(path string, v any) (draft, error) {
 		found = append(found, len(d))
 		d = append(d, value.Of(p.name, value.Of()))
 	}
-	d[found[0]], err = withPath(d[found[0]], path, v)
+	d[found[0]], err = withPath(d[found[0]], path, v, budget)
 	return d, err
 }
 
 // setEach changes each occurrence of a segment: with the same values, or with its own from a list.
-func (d draft) setEach(name string, values any) (err error) {
+func (d draft) setEach(name string, values any, budget *pipeline.Budget) (err error) {
 	_, isList := values.([]any)
 	for n, i := range d.indexes(make([]int, 0, 8), name, 0) {
 		own := values
 		if isList {
 			own = partOf(values, component, n+1)
 		}
-		if d[i], err = withValues(d[i], own); err != nil {
+		if d[i], err = withValues(d[i], own, budget); err != nil {
 			return err
 		}
 	}
@@ -267,7 +267,7 @@ func (d draft) setEach(name string, values any) (err error) {
 }
 
 // repeat replaces the occurrences of a segment of the example with one copy of the first for each row.
-func (d draft) repeat(name string, rows []any) (draft, error) {
+func (d draft) repeat(name string, rows []any, budget *pipeline.Budget) (draft, error) {
 	repeated := make(draft, 0, len(d)+len(rows))
 	for _, segment := range d {
 		if !value.IsTruthy(value.Get(segment, name)) {
@@ -275,7 +275,10 @@ func (d draft) repeat(name string, rows []any) (draft, error) {
 			continue
 		}
 		for _, row := range rows {
-			changed, err := withValues(segment, row)
+			changed, err := withValues(segment, row, budget)
+			if err == nil {
+				err = budget.Add(segment)
+			}
 			if err != nil {
 				return nil, err
 			}
@@ -286,12 +289,12 @@ func (d draft) repeat(name string, rows []any) (draft, error) {
 	return repeated, nil
 }
 
-func withValues(segment, values any) (_ any, err error) {
+func withValues(segment, values any, budget *pipeline.Budget) (_ any, err error) {
 	for path, v := range value.AsObject(values).All() {
 		if v == nil {
 			continue
 		}
-		if segment, err = withPath(segment, path, v); err != nil {
+		if segment, err = withPath(segment, path, v, budget); err != nil {
 			return nil, err
 		}
 	}
@@ -299,7 +302,7 @@ func withValues(segment, values any) (_ any, err error) {
 }
 
 // withPath rejects a copied field that has more levels than its destination.
-func withPath(segment any, path string, v any) (any, error) {
+func withPath(segment any, path string, v any, budget *pipeline.Budget) (any, error) {
 	p, err := validPlace(path)
 	if err != nil {
 		return nil, err
@@ -310,6 +313,10 @@ func withPath(segment any, path string, v any) (any, error) {
 	isList := func(part any) bool { return value.AsList(part) != nil }
 	if isList(v) && (p.parts[subcomponent] > 0 || p.parts[component] > 0 && slices.ContainsFunc(value.AsList(v), isList)) {
 		return nil, hasComponents.New("field", path)
+	}
+	// The parts before the changed one may have to be added.
+	if err := budget.Spend(value.SlotSize * (1 + p.parts[repetition] + p.parts[component] + p.parts[subcomponent])); err != nil {
+		return nil, err
 	}
 	return withField(segment, p, v), nil
 }

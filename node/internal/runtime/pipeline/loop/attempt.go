@@ -66,7 +66,7 @@ func newAttempt(run *pipeline.Run, in *pipeline.Integration, begun *store.Begun)
 	}
 	// A strict run delivers the batches before its first rejection, and a resumed one must look up skipped records too.
 	if run.Remembers && !a.strict && !begun.Resumed && mayPostpone(in) {
-		a.backlog = &backlog{}
+		a.backlog = &backlog{maxBytes: run.Memory.Bytes()}
 	}
 	return a
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 // Limits of a backlog.
@@ -15,8 +16,10 @@ const (
 
 // backlog collects the few changed or invalid records of many batches, because each delivery costs three durable writes.
 type backlog struct {
-	items   []*pipeline.Item // in the order of the input
-	batches int
+	items    []*pipeline.Item // in the order of the input
+	batches  int
+	bytes    int // of their records and results
+	maxBytes int
 }
 
 // mayPostpone reports whether no step can notice when earlier records are delivered.
@@ -26,7 +29,7 @@ func mayPostpone(in *pipeline.Integration) bool {
 }
 
 func (b *backlog) isFull() bool {
-	return len(b.items) >= maxBacklogItems || b.batches >= maxBacklogBatches
+	return len(b.items) >= maxBacklogItems || b.batches >= maxBacklogBatches || b.bytes > b.maxBytes
 }
 
 // add retains what a batch has to deliver, and returns its other items. It returns false for a batch that cannot wait.
@@ -42,6 +45,12 @@ func (b *backlog) add(items []*pipeline.Item) (skipped []*pipeline.Item, ok bool
 	}
 	b.items = append(b.items, pending...)
 	b.batches++
+	for _, item := range pending {
+		b.bytes += value.Size(item.Record, b.maxBytes)
+		for _, results := range item.Results {
+			b.bytes += value.Size(results, b.maxBytes)
+		}
+	}
 	return slices.DeleteFunc(slices.Clone(items), isDue), true
 }
 
@@ -51,6 +60,6 @@ func (b *backlog) take() []*pipeline.Item {
 		return nil
 	}
 	items := b.items
-	b.items, b.batches = nil, 0
+	b.items, b.batches, b.bytes = nil, 0, 0
 	return items
 }

@@ -25,10 +25,11 @@ func newLateDelivery(d *delivery) *lateDelivery {
 // complete maps the targets that have waited for a producer, and rejects each valid item for its first problem.
 func (l *lateDelivery) complete(producer *outlet, items []*pipeline.Item) error {
 	open := filtered(items, func(item *pipeline.Item) bool { return item.Results != nil && !l.isFinished(item) })
+	budget := l.run.Memory.Batch()
 	for _, index := range l.mapping.dependentsOf(producer.index) {
 		// A rejected item is mapped too, because its rejection states what earlier attempts have delivered.
 		for _, item := range open {
-			problem, err := l.mapping.mapItem(item, index)
+			problem, err := l.mapping.mapItem(item, index, &budget)
 			if err != nil {
 				return err
 			}
@@ -59,6 +60,7 @@ func (l *lateDelivery) prepareResend(o *outlet, items []*pipeline.Item) error {
 			return err
 		}
 	}
+	budget := l.run.Memory.Batch()
 	for _, item := range items {
 		isDue := func(producer *outlet) bool {
 			return !item.IsDelivered(producer.Name) && slices.Contains(producer.receivedOf(item), false)
@@ -66,7 +68,7 @@ func (l *lateDelivery) prepareResend(o *outlet, items []*pipeline.Item) error {
 		if item.Results == nil || slices.ContainsFunc(producers, isDue) {
 			continue
 		}
-		problem, err := l.mapping.mapItem(item, o.index)
+		problem, err := l.mapping.mapItem(item, o.index, &budget)
 		if err != nil {
 			return err
 		}

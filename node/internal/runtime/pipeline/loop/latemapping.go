@@ -95,14 +95,14 @@ func (m *lateMapping) usedOf(producer int) (paths [][]string) {
 }
 
 // mapItem replaces the provisional results of a target. If it returns a problem, they are unchanged.
-func (m *lateMapping) mapItem(item *pipeline.Item, index int) (*store.Problem, error) {
+func (m *lateMapping) mapItem(item *pipeline.Item, index int, budget *pipeline.Budget) (*store.Problem, error) {
 	if len(item.Results[index]) == 0 {
 		return nil, nil
 	}
 	results, err := m.resultsOf(item, index)
 	if err == nil {
 		item.Results[index] = results
-		return nil, nil
+		return nil, budget.AddAll(results)
 	}
 	return m.run.ProblemOf(m.explained(item, err), targetStage(m.targets[index].Name), item.Line)
 }
@@ -127,6 +127,7 @@ func (m *lateMapping) resultsOf(item *pipeline.Item, index int) ([]any, error) {
 
 // mapWithExamples maps the valid items of a preview, in which each request gets the example as its response.
 func (m *lateMapping) mapWithExamples(items []*pipeline.Item) (err error) {
+	budget := m.run.Memory.Batch()
 	for producer, t := range m.targets {
 		if t.Response == nil {
 			continue
@@ -139,7 +140,7 @@ func (m *lateMapping) mapWithExamples(items []*pipeline.Item) (err error) {
 		}
 		example := &store.Response{Text: value.JSON(response.FieldsOf(document, 200, "https://api.example.com/items/1001"))}
 		for _, item := range items {
-			if err := m.mapWithExample(item, producer, example); err != nil {
+			if err := m.mapWithExample(item, producer, example, &budget); err != nil {
 				return err
 			}
 		}
@@ -147,7 +148,7 @@ func (m *lateMapping) mapWithExamples(items []*pipeline.Item) (err error) {
 	return nil
 }
 
-func (m *lateMapping) mapWithExample(item *pipeline.Item, producer int, example *store.Response) error {
+func (m *lateMapping) mapWithExample(item *pipeline.Item, producer int, example *store.Response, budget *pipeline.Budget) error {
 	if item.Results == nil {
 		return nil
 	}
@@ -156,7 +157,7 @@ func (m *lateMapping) mapWithExample(item *pipeline.Item, producer int, example 
 	}
 	item.Responses[producer] = slices.Repeat([]*store.Response{example}, len(item.Results[producer]))
 	for _, index := range m.dependentsOf(producer) {
-		problem, err := m.mapItem(item, index)
+		problem, err := m.mapItem(item, index, budget)
 		if err != nil {
 			return err
 		}

@@ -62,16 +62,20 @@ func (m *Mirror) replayUnchanged(items []*pipeline.Item) (included []*pipeline.I
 
 func (m *Mirror) observeTable(t *table, items []*pipeline.Item, replayed map[*pipeline.Item]any) (err error) {
 	var writes []rowWrite
+	budget := m.run.Memory.Batch()
 	for _, item := range items {
 		if keys, ok := t.keysAtChanged(item); ok && item.Unchanged && !t.target.Otherwise {
 			rows, err := m.mapUnchanged(t, item, replayed)
+			if err == nil {
+				err = budget.AddAll(rows)
+			}
 			if err != nil {
 				return err
 			}
 			writes = appendWrites(writes, item, keys, rows)
 			t.hasUnmapped = t.hasUnmapped || len(keys) > 0 && len(rows) != len(keys)
 			t.count += len(keys)
-		} else if writes, err = m.observeItem(writes, t, item); err != nil {
+		} else if writes, err = m.observeItem(writes, t, item, &budget); err != nil {
 			return err
 		}
 	}
@@ -82,10 +86,13 @@ func (m *Mirror) observeTable(t *table, items []*pipeline.Item, replayed map[*pi
 }
 
 // observeItem notes the keys of an item that is not mapped as an unchanged one, and appends its writes.
-func (m *Mirror) observeItem(writes []rowWrite, t *table, item *pipeline.Item) (_ []rowWrite, err error) {
+func (m *Mirror) observeItem(writes []rowWrite, t *table, item *pipeline.Item, budget *pipeline.Budget) (_ []rowWrite, err error) {
 	own := item.ResultsOf(t.index)
 	if item.Results == nil || t.target.Late != nil {
 		if own, err = m.unmappedKeys(t, item); err != nil {
+			return nil, err
+		}
+		if err := budget.AddAll(own); err != nil {
 			return nil, err
 		}
 		t.keys.unwritten.add(own, item.Line)

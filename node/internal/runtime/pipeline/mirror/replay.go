@@ -61,12 +61,13 @@ func isRewritable(in *pipeline.Integration, target *pipeline.Target) bool {
 
 // replay runs steps for records of one attempt that have not passed them. It does not alter the items.
 type replay struct {
+	memory     pipeline.MemoryLimit
 	transforms []*pipeline.Transform
 	metaOf     func(*pipeline.Item) *pipeline.Meta
 }
 
 func newReplay(run *pipeline.Run, steps []pipeline.Step, metaOf func(*pipeline.Item) *pipeline.Meta) (*replay, error) {
-	r, isolated := &replay{metaOf: metaOf}, withoutEffects(run)
+	r, isolated := &replay{memory: run.Memory, metaOf: metaOf}, withoutEffects(run)
 	for _, step := range steps {
 		own := isolated
 		if step.Replay == pipeline.Reads {
@@ -91,9 +92,12 @@ func (r *replay) run(items []*pipeline.Item) (records map[*pipeline.Item]any, ex
 		if err := r.announce(transform, items, records); err != nil {
 			return nil, nil, err
 		}
-		passed := make([]*pipeline.Item, 0, len(items))
+		passed, budget := make([]*pipeline.Item, 0, len(items)), r.memory.Batch()
 		for _, item := range items {
 			next, err := transform.Apply(records[item], r.metaOf(item))
+			if err == nil {
+				err = budget.Add(next)
+			}
 			switch {
 			case reject.Is(err):
 				delete(records, item)

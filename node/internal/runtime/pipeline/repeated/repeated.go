@@ -179,6 +179,7 @@ func (k *Keys) resultsOf(items []*pipeline.Item, index int, metaOf func(*pipelin
 	if sourceKeys != nil {
 		all.sources = append(make([]any, 0, cap(all.rows)), held.sources...)
 	}
+	budget := k.run.Memory.Batch()
 	for _, item := range items {
 		own := item.ResultsOf(index)
 		all.rows = append(all.rows, own...)
@@ -186,6 +187,9 @@ func (k *Keys) resultsOf(items []*pipeline.Item, index int, metaOf func(*pipelin
 			continue
 		}
 		keys, err := sourceKeys.Read(k.run, item.Record, metaOf(item))
+		if err == nil {
+			err = budget.AddAll(keys)
+		}
 		if err != nil {
 			return all, err
 		}

@@ -52,7 +52,7 @@ func (b *Bridge) compute(name string, args arguments) (any, error) {
 	case "joinList":
 		return function.JoinList(args.at(0), args.list(1), value.IsTruthy(args.at(2)), b.recordBudget())
 	case "hl7Values":
-		return field.HL7Values(b.element(args.at(0)), pathOf(args.at(1)))
+		return field.HL7Values(b.element(args.at(0)), pathOf(args.at(1)), b.recordBudget())
 	}
 	return helpers[name](args)
 }

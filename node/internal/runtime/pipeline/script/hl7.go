@@ -35,7 +35,7 @@ func (b *Bridge) segmentIndexes(args arguments) (any, error) {
 func (b *Bridge) patching(options hl7map.PatchOptions) helper {
 	patch := hl7map.Patch(options)
 	return func(args arguments) (any, error) {
-		message, err := patch(args.at(0), value.AsObject(args.at(1)), args.meta(2))
+		message, err := patch(args.at(0), value.AsObject(args.at(1)), args.meta(2), b.recordBudget())
 		if run := b.job.run; err == nil && run != nil && run.Preview {
 			b.job.patched = append(b.job.patched, message)
 		}

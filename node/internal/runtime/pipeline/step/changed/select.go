@@ -183,11 +183,15 @@ func (c *Comparison) compareWithinSample(digests []byte) (compared store.Compare
 // read returns the items that are valid, also after their values have been read.
 func (c *Comparison) read(items []*pipeline.Item) (batch, error) {
 	valid := batch{make([]*pipeline.Item, 0, len(items)), make([][]any, 0, len(items))}
+	budget := c.run.Memory.Batch()
 	for _, item := range items {
 		if item.Problem != nil {
 			continue
 		}
 		row, err := c.rowOf(item)
+		if err == nil {
+			err = budget.AddAll(item.MirrorKeys)
+		}
 		if err != nil {
 			if !reject.Is(err) {
 				return valid, err

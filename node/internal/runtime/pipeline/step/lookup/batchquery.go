@@ -32,6 +32,7 @@ type key struct {
 
 // batchQuery looks up the keys of a batch together. A key without a result here is left to the query for a single key.
 type batchQuery struct {
+	budget pipeline.Budget // of the rows for the current batch
 	*step
 	run    *pipeline.Run
 	picker picker
@@ -60,6 +61,7 @@ func (q *batchQuery) resolve(keys []*key) error {
 	if q.dialect == nil {
 		return nil
 	}
+	q.budget = q.run.Memory.Batch()
 	plain := slices.DeleteFunc(slices.Clone(keys), func(k *key) bool {
 		return slices.ContainsFunc(q.names, func(name string) bool { return !q.isPlain(k.params.Get(name)) })
 	})
@@ -115,7 +117,10 @@ func (q *batchQuery) preferIndex(keys int) error {
 	}
 	sql, params := indexed.dialect.statement(q, nil, 1)
 	usesIndex := false
-	_, err := q.eachRow(indexed.explain+" "+sql, params, func(row any) { usesIndex = usesIndex || indexed.usesIndex(row) })
+	_, err := q.eachRow(indexed.explain+" "+sql, params, func(row any) error {
+		usesIndex = usesIndex || indexed.usesIndex(row)
+		return nil
+	})
 	switch {
 	case err != nil:
 		return err
@@ -132,7 +137,7 @@ func (q *batchQuery) preferIndex(keys int) error {
 // parsable returns the keys that the types of the columns accept. Its queries read no rows.
 func (q *batchQuery) parsable(keys []*key) ([]*key, error) {
 	sql, params := q.dialect.statement(q, keys, 0)
-	_, err := q.eachRow(sql, params, func(any) {})
+	_, err := q.eachRow(sql, params, func(any) error { return nil })
 	half := len(keys) / 2
 	switch {
 	case !catalog.InvalidValue(err):
@@ -179,7 +184,7 @@ func (q *batchQuery) match(keys []*key) error {
 func (q *batchQuery) read(keys []*key, limit int) (matches [][]any, count int, err error) {
 	matches = make([][]any, len(keys))
 	sql, params := q.dialect.statement(q, keys, limit)
-	count, err = q.eachRow(sql, params, func(whole any) {
+	count, err = q.eachRow(sql, params, func(whole any) error {
 		row := q.picker.pick(whole)
 		for position := range strings.SplitSeq(value.String(value.Get(whole, positionColumn)), ",") {
 			switch i, err := strconv.Atoi(position); {
@@ -190,19 +195,22 @@ func (q *batchQuery) read(keys []*key, limit int) (matches [][]any, count int, e
 				matches[i] = several
 			}
 		}
+		return q.budget.Add(row)
 	})
 	return matches, count, err
 }
 
 // eachRow runs a query, and returns the number of its rows.
-func (q *batchQuery) eachRow(sql string, params *value.Object, visit func(row any)) (count int, err error) {
+func (q *batchQuery) eachRow(sql string, params *value.Object, visit func(row any) error) (count int, err error) {
 	err = q.run.Recoverably(q.Table.Connection, func(db pipeline.Executor) error {
 		for rows, err := range db.Select(sql, params, pipeline.SelectOptions{}) {
 			if err != nil {
 				return err
 			}
 			for _, row := range rows {
-				visit(row)
+				if err := visit(row); err != nil {
+					return err
+				}
 			}
 			count += len(rows)
 		}

@@ -144,6 +144,7 @@ type batch struct {
 	cache *cache
 	query *batchQuery
 
+	budget  pipeline.Budget // of keys
 	keys    []*value.Object
 	records []announced
 	results [][]any // for each key; nil until the first record is transformed
@@ -160,10 +161,13 @@ func (b *batch) announce(record any, meta *pipeline.Meta) (err error) {
 	if b.results != nil {
 		b.keys, b.records, b.results, b.current = b.keys[:0], b.records[:0], nil, 0
 	}
+	if len(b.records) == 0 {
+		b.budget = b.run.Memory.Batch()
+	}
 	addKey := func(item any) (any, error) {
 		params, err := b.Params(b.run, record, meta, item)
 		if err == nil {
-			b.keys = append(b.keys, params)
+			b.keys, err = append(b.keys, params), b.budget.Add(params)
 		}
 		return value.Null, err
 	}
