@@ -31,7 +31,7 @@ func NewConverter(factory, label string, options *value.Object) (InRun, error) {
 	}, err
 }
 
-var unknownCode = reject.Reason{Code: "dictionary_empty", Text: "the dictionary {name} has no {to} code for {value} in {from}"}
+var unknownCode = reject.Reason{Code: "dictionary_empty", Text: "the dictionary {name} has no {target} code for {value} in {source}"}
 
 // The limits of a dictionary's cache.
 const (
@@ -54,7 +54,7 @@ func Dictionary(name, from, to string) InRun {
 		}
 		found, err := d.translate(run, code)
 		if found == false { //nolint:staticcheck // it can have any type
-			return nil, unknownCode.New("name", name, "from", from, "to", to, "value", reject.Excerpt(code))
+			return nil, unknownCode.New("name", name, "source", from, "target", to, "value", reject.Excerpt(code))
 		}
 		return found, err
 	}
