@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/connector/all"
+	"signalbox.internal/node/internal/connector/sql/handoff"
 	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/ops/flowmap"
@@ -187,7 +188,7 @@ func (n *Node) openInvoker() error {
 	}
 	n.invoker = service.NewInvoker(service.Config{
 		Registry: n.registry,
-		Host:     host.With(store.Provider(n.ledger.Store)).With(pipeline.MemoryLimit(n.cfg.ServiceMemory)),
+		Host:     host.With(store.Provider(n.ledger.Store)).With(pipeline.MemoryLimit(n.cfg.ServiceMemory)).With(handoff.Supported{}),
 		Observer: n.observer(),
 		Uses:     n.edges,
 		Outcomes: n.trackers(),

@@ -35,7 +35,7 @@ func Check(operation string, raw json.RawMessage) error {
 func (s *link) check(args connector.Arguments) (err error) {
 	switch a := args.(type) {
 	case *manyArgs:
-		_, _, err = s.bindMany(a)
+		_, _, err = s.bindMany(a, nil)
 	case *arguments:
 		_, err = s.bind(a.of(nil))
 	case *queryArgs:

@@ -7,6 +7,8 @@ import (
 	"io"
 	"time"
 
+	"signalbox.internal/node/internal/connector/sql/handoff"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/service"
 )
 
@@ -41,6 +43,7 @@ type cursor struct {
 type stream struct {
 	*rowScanner
 	keys   [][]byte
+	shape  *value.Shape       // nil until readValues needs it
 	cancel context.CancelFunc // interrupts it, at the cost of its connection
 }
 
@@ -93,13 +96,17 @@ func (c *cursor) start(ctx context.Context, on execer, text string, values []any
 	return nil
 }
 
-// next returns the next batch as a JSON array. It closes the cursor after the last batch, which
-// can be empty, and after an error.
+// next returns the next batch as a JSON array, or in the context's [handoff.Batch]. It closes the cursor after the
+// last batch, which can be empty, and after an error.
 func (c *cursor) next(ctx context.Context) (rows []byte, more bool, err error) {
-	if c.stream != nil {
-		rows, more, err = c.stream.read(ctx, c.size)
-	} else {
+	switch batch := handoff.From(ctx); {
+	case c.stream == nil:
 		rows, more, err = c.unspool()
+	case batch != nil:
+		rows = []byte("[]")
+		batch.Rows, more, err = c.stream.readValues(ctx, c.size)
+	default:
+		rows, more, err = c.stream.read(ctx, c.size)
 	}
 	if !more {
 		c.close(ctx)
@@ -108,24 +115,55 @@ func (c *cursor) next(ctx context.Context) (rows []byte, more bool, err error) {
 }
 
 func (s *stream) read(ctx context.Context, size int) (rows []byte, more bool, err error) {
+	rows = []byte{'['}
+	more, err = s.scanBatch(ctx, size, func(row []any) int {
+		if len(rows) > 1 {
+			rows = append(rows, ',')
+		}
+		rows = appendRow(rows, s.keys, row)
+		return len(rows)
+	})
+	return append(rows, ']'), more, err
+}
+
+// readValues is like read, but returns objects of package value.
+func (s *stream) readValues(ctx context.Context, size int) (rows []any, more bool, err error) {
+	if s.shape == nil {
+		s.shape = value.NewShape(s.names...)
+	}
+	total := 0
+	more, err = s.scanBatch(ctx, size, func(row []any) int {
+		values := make([]any, len(row))
+		for i, stored := range row {
+			var length int
+			values[i], length = valueOf(stored)
+			total += len(s.keys[i]) + length + len(",")
+		}
+		rows = append(rows, s.shape.New(values))
+		total += len("{}")
+		return total
+	})
+	return rows, more, err
+}
+
+// scanBatch passes the rows of the next batch to add, which returns the size of their JSON so far.
+func (s *stream) scanBatch(ctx context.Context, size int, add func(row []any) int) (more bool, err error) {
 	defer context.AfterFunc(ctx, s.cancel)()
-	rows, row := []byte{'['}, make([]any, len(s.names))
-	for n := 0; n < size && len(rows) < maxBatchBytes; n++ {
+	row := make([]any, len(s.names))
+	for n, total := 0, 0; n < size && total < maxBatchBytes; n++ {
 		if !s.rows.Next() {
-			return append(rows, ']'), false, s.finish()
+			return false, s.finish()
 		}
 		bytes, err := s.scan(row)
 		switch {
 		case err != nil:
-			return nil, false, err
+			return false, err
 		case bytes > maxResult:
-			return nil, false, errResultTooLarge()
-		case n > 0:
-			rows = append(rows, ',')
+			return false, errResultTooLarge()
 		}
-		rows = appendRow(rows, s.keys, row)
+		total = add(row)
 	}
-	return append(rows, ']'), true, nil
+	return true, nil
 }
 
 // spill moves the remaining batches to the spool, each after its length, and frees the

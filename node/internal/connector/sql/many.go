@@ -9,6 +9,7 @@ import (
 	"strconv"
 
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/internal/connector/sql/handoff"
 	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
 )
@@ -87,13 +88,22 @@ func inRow(e *service.Error, index int) {
 	annotate(e, "row", index, fmt.Sprintf(" (row at index %d)", index))
 }
 
-// bindMany checks the statement and reads its rows.
-func (s *link) bindMany(a *manyArgs) (*shape, paramRows, error) {
+// bindMany checks the statement and reads its rows: those of batch, unless it is nil.
+func (s *link) bindMany(a *manyArgs, batch *handoff.Batch) (*shape, paramRows, error) {
 	sh, err := s.allowed(statement{SQL: a.SQL})
 	if err != nil {
 		return nil, paramRows{}, s.wrong(err)
 	}
-	rows, err := s.bindRows(a.Rows, columnsOf(sh), a.Limits)
+	var rows paramRows
+	columns := columnsOf(sh)
+	if batch != nil {
+		rows, err = paramRowsOf(batch.Rows, columns)
+	} else {
+		rows, err = readParamRows(a.Rows, columns)
+	}
+	if err == nil {
+		err = s.bindRows(rows, columns, a.Limits)
+	}
 	if err != nil {
 		e := service.AsError(s.wrong(err))
 		if row, ok := errors.AsType[*rowError](err); ok {
@@ -106,16 +116,18 @@ func (s *link) bindMany(a *manyArgs) (*shape, paramRows, error) {
 
 func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (any, error) {
 	st := statement{SQL: a.SQL, Call: c, Tx: a.Transaction}
-	sh, rows, err := l.bindMany(a)
+	batch := handoff.From(ctx)
+	sh, rows, err := l.bindMany(a, batch)
 	if err != nil {
 		return nil, err
 	}
 	var affected int64
-	b := bound{source: a.SQL, text: sh.text, keyword: sh.keyword, traits: sh.traits, atomic: true}
+	b := bound{source: a.SQL, text: sh.text, keyword: sh.keyword, traits: sh.traits, atomic: true, matched: new(int)}
 	if a.Records != nil {
 		return l.writeSkipping(ctx, st, &tableWrite{b, a.Table, columnsOf(sh), rows}, a.Records)
 	}
 	err = l.execute(ctx, st, b, func(ctx context.Context, on execer, b bound) (err error) {
+		*b.matched = 0
 		if a.Table != nil && l.dialect.inspect != nil {
 			affected, err = l.writeTable(ctx, on, c, &tableWrite{b, a.Table, columnsOf(sh), rows})
 		} else {
@@ -125,6 +137,9 @@ func runExecMany(ctx context.Context, l *link, c *service.Call, a *manyArgs) (an
 	})
 	if err != nil {
 		return nil, err
+	}
+	if batch != nil {
+		batch.AllMatched = *b.matched == rows.count
 	}
 	traceRows(ctx, affected)
 	return json.RawMessage(append(strconv.AppendInt([]byte(`{"affected":`), affected, 10), '}')), nil
@@ -156,27 +171,24 @@ func (c paramColumns) arrange(values, row []any) {
 	}
 }
 
-// bindRows reads a valid JSON array of parameter objects. Unless the dialect has its own way to run
-// them, it converts the values for the driver.
-func (s *link) bindRows(valid json.RawMessage, columns paramColumns, limits []paramLimit) (paramRows, error) {
-	rows, err := readParamRows(valid, columns)
-	if err == nil {
-		err = checkLimits(limits, columns, rows)
-	}
+// bindRows checks the limits. Unless the dialect has its own way to run the rows, it converts their values for the driver.
+func (s *link) bindRows(rows paramRows, columns paramColumns, limits []paramLimit) error {
+	err := checkLimits(limits, columns, rows)
 	if err != nil || s.dialect.many != nil {
-		return rows, err
+		return err
 	}
 	if s.dialect.align != nil {
 		s.dialect.align(rows)
 	}
 	for i, v := range rows.values {
 		if rows.values[i], err = s.dialect.bind(v); err != nil {
-			return rows, &rowError{i / rows.width, fmt.Errorf("the parameter :%s %w", columns.names[i%rows.width], err)}
+			return &rowError{i / rows.width, fmt.Errorf("the parameter :%s %w", columns.names[i%rows.width], err)}
 		}
 	}
-	return rows, nil
+	return nil
 }
 
+// readParamRows reads a valid JSON array of parameter objects.
 func readParamRows(valid json.RawMessage, columns paramColumns) (paramRows, error) {
 	rows := paramRows{width: len(columns.names)}
 	row, given := make([]any, rows.width), make([]bool, rows.width)
@@ -219,6 +231,14 @@ func readParamRow(r *jsonReader, columns paramColumns, row []any, given []bool) 
 	return nil
 }
 
+// count notes the number of rows that one execution has affected, and returns it.
+func (b bound) count(affected int64) int64 {
+	if b.matched != nil && affected > 0 {
+		*b.matched++
+	}
+	return affected
+}
+
 // runRows executes b once per row. The connection caches the prepared statement.
 func (s *link) runRows(ctx context.Context, on execer, b bound, params paramColumns, rows paramRows) (affected int64, err error) {
 	if s.dialect.many != nil {
@@ -234,7 +254,7 @@ func (s *link) runRows(ctx context.Context, on execer, b bound, params paramColu
 		if err != nil {
 			return 0, &rowError{i, err}
 		}
-		affected += r.Affected
+		affected += b.count(r.Affected)
 	}
 	return affected, nil
 }

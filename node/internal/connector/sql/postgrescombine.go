@@ -48,7 +48,7 @@ func (c *postgresCombiner) write(ctx context.Context, on execer, w *tableWrite, 
 		if err := c.queue(&batch, w, parts, params); err != nil {
 			return 0, err
 		}
-		affected, _, err = execPipeline(ctx, conn, &batch)
+		affected, _, err = execPipeline(ctx, conn, &batch, bound{})
 		return affected, err
 	})
 }

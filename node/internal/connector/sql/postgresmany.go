@@ -16,7 +16,7 @@ import (
 // postgresMany sends all rows in one pipeline. on is the connection of a transaction, so the
 // unnamed prepared statement also works behind PgBouncer.
 func postgresMany(ctx context.Context, on execer, b bound, rows paramRows) (int64, error) {
-	return onPostgres(on, func(conn *pgx.Conn) (int64, error) { return pipeline(ctx, conn, b.text, rows) })
+	return onPostgres(on, func(conn *pgx.Conn) (int64, error) { return pipeline(ctx, conn, b, rows) })
 }
 
 // onPostgres runs write on the driver's connection of a transaction.
@@ -50,8 +50,8 @@ func prepareRow(ctx context.Context, conn *pgx.Conn, text string, width int) (*p
 	return &postgresParams{types: conn.TypeMap(), oids: statement.ParamOIDs, text: make([]byte, 0, 1024)}, nil
 }
 
-func pipeline(ctx context.Context, conn *pgx.Conn, text string, rows paramRows) (affected int64, err error) {
-	params, err := prepareRow(ctx, conn, text, rows.width)
+func pipeline(ctx context.Context, conn *pgx.Conn, b bound, rows paramRows) (affected int64, err error) {
+	params, err := prepareRow(ctx, conn, b.text, rows.width)
 	if err != nil {
 		return 0, err
 	}
@@ -59,7 +59,7 @@ func pipeline(ctx context.Context, conn *pgx.Conn, text string, rows paramRows) 
 	if err := queueRows(&batch, "", rows, params); err != nil {
 		return 0, err
 	}
-	affected, done, err := execPipeline(ctx, conn, &batch)
+	affected, done, err := execPipeline(ctx, conn, &batch, b)
 	if err != nil {
 		return 0, &rowError{done, err}
 	}
@@ -83,14 +83,14 @@ func queueRows(batch *pgconn.Batch, text string, rows paramRows, params *postgre
 }
 
 // execPipeline stops at the first error. done is the number of statements that have succeeded.
-func execPipeline(ctx context.Context, conn *pgx.Conn, batch *pgconn.Batch) (affected int64, done int, err error) {
+func execPipeline(ctx context.Context, conn *pgx.Conn, batch *pgconn.Batch, b bound) (affected int64, done int, err error) {
 	results := conn.PgConn().ExecBatch(ctx, batch)
 	for results.NextResult() {
 		tag, err := results.ResultReader().Close()
 		if err != nil {
 			break // Close returns it too
 		}
-		affected += tag.RowsAffected()
+		affected += b.count(tag.RowsAffected())
 		done++
 	}
 	return affected, done, results.Close()

@@ -52,6 +52,7 @@ type bound struct {
 	atomic     bool // it consists of several executions, all or none of which must take effect
 	localTimes bool // times without a zone are not marked as UTC
 	readOnly   bool // its call must not write
+	matched    *int // if set, it counts the single executions that have affected a row
 	traits
 }
 

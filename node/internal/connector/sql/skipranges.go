@@ -139,7 +139,7 @@ func (r *postgresRanges) write(ctx context.Context, on execer, w *tableWrite, co
 		if err != nil {
 			return 0, err
 		}
-		affected, done, err := execPipeline(ctx, conn, &batch)
+		affected, done, err := execPipeline(ctx, conn, &batch, bound{})
 		if done < len(pending) {
 			return 0, err
 		}

@@ -17,7 +17,7 @@ func sqliteMany(ctx context.Context, on execer, b bound, rows paramRows) (affect
 		if !ok {
 			return errUnknownConn
 		}
-		affected, err = session.execRows(ctx, b.text, rows)
+		affected, err = session.execRows(ctx, b, rows)
 		return err
 	})
 	if !sqliteCounts(b.keyword) {
@@ -26,8 +26,8 @@ func sqliteMany(ctx context.Context, on execer, b bound, rows paramRows) (affect
 	return affected, err
 }
 
-func (c *sqliteSession) execRows(ctx context.Context, text string, rows paramRows) (affected int64, err error) {
-	s, end, err := c.begin(ctx, text, nil)
+func (c *sqliteSession) execRows(ctx context.Context, b bound, rows paramRows) (affected int64, err error) {
+	s, end, err := c.begin(ctx, b.text, nil)
 	if err != nil {
 		return 0, &rowError{0, err}
 	}
@@ -38,7 +38,7 @@ func (c *sqliteSession) execRows(ctx context.Context, text string, rows paramRow
 			_ = end() // it returns the same error
 			return 0, &rowError{i, err}
 		}
-		affected += raw.Changes()
+		affected += b.count(raw.Changes())
 	}
 	return affected, end()
 }

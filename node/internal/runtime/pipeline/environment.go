@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"slices"
 
+	"signalbox.internal/node/internal/connector/sql/handoff"
 	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/service"
@@ -26,6 +27,11 @@ func EnvironmentOf(ctx context.Context, c *service.Call) Environment {
 		env.Store = store.Transient{OnBegin: denyIntegration}
 	}
 	env.Memory, _ = c.Extension[MemoryLimit]()
+	if _, ok := c.Extension[handoff.Supported](); ok {
+		env.HostWithRows = func(op string, args []byte, batch *handoff.Batch) ([]byte, error) {
+			return c.Host(handoff.With(ctx, batch), op, args)
+		}
+	}
 	if c.Message != nil {
 		env.Message = value.AsObject(value.From(c.Message))
 	}

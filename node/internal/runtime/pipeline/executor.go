@@ -4,20 +4,45 @@ import (
 	"fmt"
 	"iter"
 	"net/http"
+	"slices"
 
+	"signalbox.internal/node/internal/connector/sql/handoff"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/service"
 )
 
 // executor implements [Executor] with the host operations of SQL connections.
 type executor struct {
-	do                      Host
+	call                    *Call
+	isBackground            bool // see [Call.BeginBackground]
 	connection, transaction string
 	parser                  value.Parser
 }
 
 // Target implements [Executor].
 func (e *executor) Target() (connection, transaction string) { return e.connection, e.transaction }
+
+// do runs an operation. batch is nil, or a result of newBatch.
+func (e *executor) do(op string, args []byte, batch *handoff.Batch) ([]byte, error) {
+	if !e.isBackground {
+		if err := e.call.announce(op); err != nil {
+			return nil, err
+		}
+	}
+	if batch != nil {
+		return e.call.HostWithRows(op, args, batch)
+	}
+	return e.call.doNow(op, args)
+}
+
+// newBatch returns nil if the rows must be JSON: for a host that inspects them, or so that a row which equals an
+// original gets its digits again.
+func (e *executor) newBatch(rows []any) *handoff.Batch {
+	if e.call.HostWithRows == nil || !e.call.originals.isEmpty() {
+		return nil
+	}
+	return &handoff.Batch{Rows: rows}
+}
 
 // encode returns the JSON of the target and of further arguments.
 func (e *executor) encode(args *value.Object) []byte {
@@ -32,7 +57,7 @@ func (e *executor) run(op string, args *value.Object) (any, error) {
 	if err := e.checkParams(args.Get("params"), -1); err != nil {
 		return nil, err
 	}
-	return e.parse(e.do(op, e.encode(args)))
+	return e.parse(e.do(op, e.encode(args), nil))
 }
 
 func (e *executor) parse(result []byte, err error) (any, error) {
@@ -96,21 +121,22 @@ func (e *executor) ExecMany(sql string, rows []any, options ManyOptions) (many M
 	if len(options.Limits) > 0 {
 		args = args.With("limits", options.Limits)
 	}
-	result, err := e.do("sql.execMany", e.encode(args.With("sql", sql).With("rows", rows)))
+	batch := e.newBatch(rows)
+	if batch != nil {
+		rows = nil
+	}
+	result, err := e.do("sql.execMany", e.encode(args.With("sql", sql).With("rows", rows)), batch)
 	if err != nil {
 		return many, err
 	}
+	many.AllMatched = batch != nil && batch.AllMatched
 	err = value.Unmarshal(result, &many)
 	return many, err
 }
 
 // Select implements [Executor].
 func (e *executor) Select(sql string, params *value.Object, options SelectOptions) iter.Seq2[[]any, error] {
-	var bound value.Builder
-	for name, v := range params.All() {
-		bound.Set(name, value.Or(v, value.Null))
-	}
-	args := value.Of("sql", sql, "params", bound.Object(), "local_times", true)
+	args := value.Of("sql", sql, "params", withNulls(params), "local_times", true)
 	if options.Size > 0 {
 		args = args.With("size", value.Int(options.Size))
 	}
@@ -118,19 +144,22 @@ func (e *executor) Select(sql string, params *value.Object, options SelectOption
 		args = args.With("numbers", value.Strings(options.Numbers))
 	}
 	return func(yield func([]any, error) bool) {
-		result, err := e.run("sql.open", args)
+		if err := e.checkParams(params, -1); err != nil {
+			yield(nil, err)
+			return
+		}
+		rows, cursor, err := e.readRows("sql.open", e.encode(args))
 		for err == nil {
-			rows, cursor := value.AsList(value.Get(result, "rows")), value.AsString(value.Get(result, "cursor"))
 			wantsMore := len(rows) == 0 || yield(rows, nil)
 			if cursor == "" {
 				return
 			}
 			next := value.Append(nil, value.Of("connection", e.connection, "cursor", cursor))
 			if wantsMore {
-				result, err = e.parse(e.do("sql.fetch", next))
+				rows, cursor, err = e.readRows("sql.fetch", next)
 			}
 			if !wantsMore || err != nil {
-				_, _ = e.do("sql.close", next) //nolint:errcheck // the node repeats it when the call ends
+				_, _ = e.do("sql.close", next, nil) //nolint:errcheck // the node repeats it when the call ends
 			}
 			if !wantsMore {
 				return
@@ -138,4 +167,27 @@ func (e *executor) Select(sql string, params *value.Object, options SelectOption
 		}
 		yield(nil, err)
 	}
+}
+
+// withNulls returns parameters in which the absent ones are null.
+func withNulls(params *value.Object) *value.Object {
+	if params != nil && !slices.Contains(params.Values(), nil) {
+		return params
+	}
+	var bound value.Builder
+	for name, v := range params.All() {
+		bound.Set(name, value.Or(v, value.Null))
+	}
+	return bound.Object()
+}
+
+// readRows returns the next rows of a query, and its cursor unless they are the last.
+func (e *executor) readRows(op string, args []byte) (rows []any, cursor string, err error) {
+	batch := e.newBatch(nil)
+	result, err := e.parse(e.do(op, args, batch))
+	rows, cursor = value.AsList(value.Get(result, "rows")), value.AsString(value.Get(result, "cursor"))
+	if batch != nil && len(rows) == 0 {
+		rows = batch.Rows
+	}
+	return rows, cursor, err
 }

@@ -30,12 +30,17 @@ func (c *Call) Do(op string, args *value.Object) (any, error) {
 
 // DoJSON is like [Call.Do] for JSON.
 func (c *Call) DoJSON(op string, args []byte) ([]byte, error) {
-	if c.BeforeEffect != nil && !effect.Of(op).Is(effect.Computes) {
-		if err := c.BeforeEffect(op); err != nil {
-			return nil, err
-		}
+	if err := c.announce(op); err != nil {
+		return nil, err
 	}
 	return c.doNow(op, args)
+}
+
+func (c *Call) announce(op string) error {
+	if c.BeforeEffect == nil || effect.Of(op).Is(effect.Computes) {
+		return nil
+	}
+	return c.BeforeEffect(op)
 }
 
 // doNow is safe for concurrent use if the host is.
@@ -125,6 +130,12 @@ func (o *originals) textOf(list []any) string {
 		return string(original)
 	}
 	return ""
+}
+
+func (o *originals) isEmpty() bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	return len(o.texts) == 0
 }
 
 func (o *originals) restore(args []byte) []byte {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/tidwall/gjson"
 
+	"signalbox.internal/node/internal/connector/sql/handoff"
 	"signalbox.internal/node/internal/runtime/pipeline/identify"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/internal/runtime/pipeline/store"
@@ -23,6 +24,8 @@ type Environment struct {
 	Host  Host
 	Blobs *service.Blobs
 	Store store.Store
+	// HostWithRows is like Host for a SQL operation whose rows bypass JSON. It is nil unless the host supports that.
+	HostWithRows func(op string, args []byte, batch *handoff.Batch) ([]byte, error)
 	// TempDir holds the string tables of large workbooks. If it is empty, the directory of the system does.
 	TempDir string
 	Memory  MemoryLimit

@@ -33,7 +33,9 @@ type ManyOptions struct {
 // ManyResult is the result of sql.execMany.
 type ManyResult struct {
 	Affected int `json:"affected"`
-	Rejected []struct {
+	// AllMatched means that an UPDATE has certainly found a row in each of its executions.
+	AllMatched bool `json:"-"`
+	Rejected   []struct {
 		Record int            `json:"record"`
 		Error  *service.Error `json:"error"`
 	} `json:"rejected"`
@@ -74,7 +76,7 @@ func (c *Call) Dialect(connection string) (Dialect, error) {
 
 // SQL returns the executor of a connection. transaction is empty, or the ID of an open one.
 func (c *Call) SQL(connection, transaction string) Executor {
-	return &executor{do: c.DoJSON, connection: connection, transaction: transaction}
+	return &executor{call: c, connection: connection, transaction: transaction}
 }
 
 // Transaction is one that its creator must end.
@@ -83,13 +85,13 @@ type Transaction struct{ *executor }
 // Begin starts a transaction. Until it ends, the call cannot use the connection outside it.
 func (c *Call) Begin(connection string) (Transaction, error) {
 	result, err := c.Do("sql.begin", value.Of("connection", connection, "scoped", true))
-	return Transaction{&executor{do: c.DoJSON, connection: connection, transaction: value.AsString(value.Get(result, "transaction"))}}, err
+	return Transaction{&executor{call: c, connection: connection, transaction: value.AsString(value.Get(result, "transaction"))}}, err
 }
 
 // BeginBackground is like [Call.Begin]. Its statements bypass [Call.BeforeEffect], and another goroutine may run them.
 func (c *Call) BeginBackground(connection string) (Transaction, error) {
 	tx, err := c.Begin(connection)
-	tx.do = c.doNow
+	tx.isBackground = true
 	return tx, err
 }
 

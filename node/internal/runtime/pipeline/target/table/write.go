@@ -63,7 +63,7 @@ func (w *columnWriter) write(tx pipeline.Executor, rows []any) error {
 		case err != nil:
 			return err
 		case w.target.Mode == Update:
-			return w.requireRows(tx, rows, updated.Affected)
+			return w.requireRows(tx, rows, updated)
 		case updated.Affected == len(rows):
 			return nil
 		}
@@ -76,11 +76,14 @@ func (w *columnWriter) write(tx pipeline.Executor, rows []any) error {
 }
 
 // requireRows rejects an update unless the table has the key of each row.
-func (w *columnWriter) requireRows(tx pipeline.Executor, rows []any, affected int) error {
-	if len(rows) == 1 && affected == 0 {
+func (w *columnWriter) requireRows(tx pipeline.Executor, rows []any, updated pipeline.ManyResult) error {
+	if updated.AllMatched {
+		return nil
+	}
+	if len(rows) == 1 && updated.Affected == 0 {
 		return rowMissing.New("table", w.target.Table, "value", reject.Values(value.AsObject(rows[0]), w.target.Key...))
 	}
-	found := affected >= len(rows)
+	found := updated.Affected >= len(rows)
 	// A key that matches several rows can compensate for one that matches none.
 	for i := 0; found && len(rows) > 1 && i < len(rows); i += existingKeysPerQuery {
 		row, err := tx.One(w.allExist(rows[i:min(i+existingKeysPerQuery, len(rows))]))
