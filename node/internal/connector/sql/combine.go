@@ -17,7 +17,7 @@ const (
 	pauseAfterFailure = 8
 )
 
-// targetTable describes the INSERT or DELETE of an integration's table target. With it, sql.execMany
+// targetTable describes the statement of an integration's table target. With it, sql.execMany
 // combines the rows into few statements if that cannot change the result.
 type targetTable struct {
 	Schema  string   `json:"schema"`
@@ -161,7 +161,7 @@ func (s *link) attempt(ctx context.Context, on execer, work func() error) (succe
 
 // writeParts is a statement, divided around the part that has the parameters of a row.
 type writeParts struct {
-	head string    // before VALUES or WHERE
+	head string    // before VALUES or WHERE; that of an UPDATE has parameters
 	row  parsedSQL // the values without their parentheses, or the condition
 	tail string
 }
@@ -171,7 +171,7 @@ func (p writeParts) rowText(mark placeholder, once bool) string {
 	return shapeOf(p.row, mark, once).text
 }
 
-// splitWrite divides INSERT … VALUES (…) … or DELETE … WHERE …, as the SDK writes them.
+// splitWrite divides INSERT … VALUES (…) …, UPDATE … WHERE … or DELETE … WHERE …, as a table target writes them.
 func splitWrite(text string, lex lexis) (parts writeParts, ok bool) {
 	withRow := func(row string) (writeParts, bool) {
 		var err error
@@ -185,7 +185,7 @@ func splitWrite(text string, lex lexis) (parts writeParts, ok bool) {
 			break
 		}
 		switch token := text[start:s.pos]; {
-		case s.depth == 0 && token == "WHERE" && s.out.keyword == "DELETE":
+		case s.depth == 0 && token == "WHERE" && (s.out.keyword == "DELETE" || s.out.keyword == "UPDATE"):
 			parts.head = text[:start]
 			return withRow(text[s.pos:])
 		case s.depth == 0 && token == "VALUES" && s.out.keyword == "INSERT":

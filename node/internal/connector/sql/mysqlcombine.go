@@ -68,10 +68,32 @@ func inspectMySQL(ctx context.Context, s *link, on execer, table *targetTable) (
 // accepts implements [combiner]. A statement reserves its generated IDs in advance, so other ones than
 // those of single rows could collide with the IDs that the input has.
 func (c *mysqlCombiner) accepts(w *tableWrite) bool {
+	if w.keyword == "UPDATE" {
+		return w.setsEqualValues()
+	}
 	column := slices.IndexFunc(w.table.Columns, func(name string) bool { return strings.EqualFold(name, c.autoIncrement) })
 	for i := 0; column >= 0 && i < w.rows.count; i++ {
 		if mayGenerateID(w.rows.row(i)[column]) {
 			return false
+		}
+	}
+	return true
+}
+
+// setsEqualValues reports whether the rows of an UPDATE differ only in their keys, as when they mark a query's rows.
+func (w *tableWrite) setsEqualValues() bool {
+	for j, column := range w.table.Columns {
+		if slices.Contains(w.table.Key, column) {
+			continue
+		}
+		first := w.rows.row(0)[j]
+		if _, isBytes := first.([]byte); isBytes { // they cannot be compared like the others
+			return false
+		}
+		for i := range w.rows.count {
+			if w.rows.row(i)[j] != first {
+				return false
+			}
 		}
 	}
 	return true
@@ -92,7 +114,11 @@ func (c *mysqlCombiner) write(ctx context.Context, on execer, w *tableWrite, par
 	if err != nil {
 		return 0, err
 	}
-	return execCombined(ctx, on, statements)
+	affected, err = execCombined(ctx, on, statements)
+	if err == nil && w.keyword == "UPDATE" && affected != int64(w.rows.count) { // a repeated key has counted only once
+		return 0, errNotCombinable
+	}
+	return affected, err
 }
 
 // combinedStatement writes several rows.
@@ -106,19 +132,36 @@ func (c *mysqlCombiner) statements(ctx context.Context, on execer, w *tableWrite
 	if err != nil {
 		return nil, err
 	}
-	head, separator := parts.head+"VALUES ", ", "
-	if w.keyword == "DELETE" {
-		head, separator = parts.head+"WHERE ", " OR "
+	parsed, err := parseSQL(parts.head, c.link.dialect.lexis)
+	if err != nil {
+		return nil, err
+	}
+	start := shapeOf(parsed, c.link.dialect.mark, false)
+	head, separator := start.text+"WHERE ", " OR "
+	if w.keyword == "INSERT" {
+		head, separator = start.text+"VALUES ", ", "
 	}
 	row := "(" + parts.rowText(c.link.dialect.mark, false) + ")"
 	width := len(w.params.order)
 	for len(values) > 0 {
 		count := rowsPerStatement(values, width, c.maxPacket-len(w.text)-paramOverhead, len(separator+row))
 		text := head + row + strings.Repeat(separator+row, count-1) + parts.tail
-		statements = append(statements, combinedStatement{text, values[:count*width]})
+		statements = append(statements, combinedStatement{text, sharingFirst(values[:count*width], width, len(start.names))})
 		values = values[count*width:]
 	}
 	return statements, nil
+}
+
+// sharingFirst omits the first values of each row except the first.
+func sharingFirst(values []any, width, shared int) []any {
+	if shared == 0 {
+		return values
+	}
+	remaining := slices.Clone(values[:shared])
+	for row := range slices.Chunk(values, width) {
+		remaining = append(remaining, row[shared:]...)
+	}
+	return remaining
 }
 
 func execCombined(ctx context.Context, on execer, statements []combinedStatement) (affected int64, err error) {

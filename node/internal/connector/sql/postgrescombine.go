@@ -30,9 +30,10 @@ type postgresArray struct {
 }
 
 // accepts implements [combiner]. Foreign keys are checked at the end of a statement, when a later row
-// may have restored a value that an earlier one removed.
+// may have restored a value that an earlier one removed. An UPDATE would need a join, for which the planner can
+// scan the whole table in each batch.
 func (c *postgresCombiner) accepts(w *tableWrite) bool {
-	return !slices.ContainsFunc(c.referenced, func(column string) bool {
+	return w.keyword != "UPDATE" && !slices.ContainsFunc(c.referenced, func(column string) bool {
 		updated := len(w.table.Key) > 0 && slices.Contains(w.table.Columns, column) && !slices.Contains(w.table.Key, column)
 		return updated || w.keyword == "DELETE"
 	})

@@ -69,7 +69,7 @@ func (s *link) writeSkipping(ctx context.Context, st statement, w *tableWrite, s
 	if st.Tx == "" {
 		return nil, s.wrong(errors.New("records requires a transaction"))
 	}
-	if w.table == nil {
+	if w.table == nil || w.keyword == "UPDATE" {
 		w.table = &targetTable{} // it has no columns, so its rows are not combined
 	}
 	key := tableKey{st.Call, w.table.Schema, w.table.Name}

@@ -98,6 +98,9 @@ func omittedIn(rows []any, columns []Column) []Column {
 // groupByEmpty returns lists of rows with the same empty columns, to be written in order. Rows with the same key stay in
 // order.
 func groupByEmpty(rows []any, optional []Column, key []string) (groups [][]any, isReordered bool) {
+	if len(optional) == 0 {
+		return [][]any{rows}, false
+	}
 	open := map[string]int{}     // the index of the group that accepts a combination
 	accepted := map[string]int{} // the index of the open group that has a key
 	cursors, combination := cursorsOf(namesOf(optional)), make([]byte, len(optional))

@@ -66,6 +66,15 @@ func (s *statements) combining(isUpsert bool) *value.Object {
 	return value.Of("schema", s.tableName.Schema, "name", s.tableName.Table, "columns", namesOf(s.columns), "key", key)
 }
 
+// combiningUpdate is like combining. Only in MySQL, which needs a round trip for each row, does the node combine updates.
+func (s *statements) combiningUpdate() *value.Object {
+	described := s.combining(true)
+	if described == nil || !s.isMySQL() {
+		return nil
+	}
+	return described.With("columns", value.Strings(namesOf(slices.Concat(s.others, s.key))))
+}
+
 // limiting returns what lets the node reject a row which one of the columns would round or could misread.
 func (s *statements) limiting(byColumn map[string]*value.Object) (limits []any) {
 	for _, c := range s.columns {
@@ -98,13 +107,16 @@ func (s *statements) upsert(coalesced []Column, fallbacks map[string]fallback) s
 		if s.isMySQL() {
 			proposed = "VALUES(" + name + ")"
 		}
-		if lists(coalesced, c) {
+		switch {
+		case fallbacks[c.Name] != nil && s.tableName.Driver != "postgres": // it proposes the default even for a stored row
+			return fmt.Sprintf("%s = CASE WHEN %s IS NULL THEN %s.%s ELSE %s END", name, s.value(c), s.table, name, proposed)
+		case lists(coalesced, c):
 			return fmt.Sprintf("%s = COALESCE(%s, %s.%s)", name, proposed, s.table, name)
 		}
 		return name + " = " + proposed
 	})
 	if s.isMySQL() {
-		return s.insert(nil) + " ON DUPLICATE KEY UPDATE " + list(append([]string{s.mysqlGuard()}, changes...))
+		return s.insert(fallbacks) + " ON DUPLICATE KEY UPDATE " + list(append([]string{s.mysqlGuard()}, changes...))
 	}
 	action := "NOTHING"
 	if len(changes) > 0 {

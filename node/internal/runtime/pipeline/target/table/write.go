@@ -15,6 +15,8 @@ const (
 	// Fewer rows than minCoalescedRows do not repay reading the catalog. A rejected batch is also bisected below this size,
 	// so that a stored row is only updated: a CHECK constraint applies to the incomplete row that an upsert proposes.
 	minCoalescedRows = 64
+	// minRowsPerGroup is the average below which a statement for each row is cheaper than one for each group.
+	minRowsPerGroup = 16
 )
 
 var rowMissing = reject.Reason{Code: "row_missing", Text: "the table {table} has no row with {value}; add the row, or use the mode upsert"}
@@ -25,7 +27,7 @@ type columnWriter struct {
 	target    *target
 	coalesced []Column
 	sql       string        // of the insert or the upsert
-	combined  *value.Object // likewise
+	combined  *value.Object // see [pipeline.ManyOptions]
 	// areParameters means that the rows need no binding.
 	areParameters bool
 	// updatesFirst is set for an upsert that omits a NOT NULL column, which fails even if the row exists.
@@ -35,17 +37,21 @@ type columnWriter struct {
 func (t *target) writerOf(columns []Column, o omissions) *columnWriter {
 	w := &columnWriter{statements: newStatements(t.TableName, columns, t.Key), target: t, coalesced: o.coalesced}
 	if t.Mode == Update {
+		w.combined = w.combiningUpdate()
 		return w
 	}
 	omitted := where(t.Columns, func(c Column) bool { return !lists(columns, c) })
 	w.combined = w.combining(t.upserts())
 	w.areParameters = len(omitted) == 0 && w.plainNames && !slices.ContainsFunc(o.coalesced, func(c Column) bool { return c.Optional })
-	if !t.upserts() {
-		w.sql = w.insert(nil)
-		return w
-	}
 	fallbacks := maps.Clone(o.fallbacks)
 	maps.DeleteFunc(fallbacks, func(name string, _ fallback) bool { return !lists(o.coalesced, Column{Name: name}) })
+	if !t.upserts() {
+		w.sql = w.insert(fallbacks)
+		return w
+	}
+	if len(fallbacks) > 0 && w.isMySQL() { // its changes have parameters, which several rows cannot share
+		w.combined = nil
+	}
 	w.sql = w.upsert(o.coalesced, fallbacks)
 	w.updatesFirst = slices.ContainsFunc(omitted, func(c Column) bool { return !lists(o.insertable, c) })
 	return w
@@ -57,18 +63,19 @@ func (w *columnWriter) write(tx pipeline.Executor, rows []any) error {
 		bound = w.bind(rows)
 	}
 	options := pipeline.ManyOptions{Limits: w.limiting(w.target.limits)}
-	if w.target.Mode == Update || w.updatesFirst {
-		updated, err := tx.ExecMany(w.update(w.coalesced), bound, options)
-		switch {
-		case err != nil:
+	if w.updatesFirst {
+		if updated, err := tx.ExecMany(w.update(w.coalesced), bound, options); err != nil || updated.Affected == len(rows) {
 			return err
-		case w.target.Mode == Update:
-			return w.requireRows(tx, rows, updated)
-		case updated.Affected == len(rows):
-			return nil
 		}
 	}
 	options.Table = w.combined
+	if w.target.Mode == Update {
+		updated, err := tx.ExecMany(w.update(w.coalesced), bound, options)
+		if err != nil {
+			return err
+		}
+		return w.requireRows(tx, rows, updated)
+	}
 	if _, err := tx.ExecMany(w.sql, bound, options); err != nil || !w.target.mayRepeatKeys {
 		return err
 	}
@@ -127,11 +134,11 @@ func (t *target) planOfOmitting(tx pipeline.Executor, rows []any, omitted []Colu
 	o.coalesced = where(omitted, func(c Column) bool {
 		return lists(o.coalesced, c) && (!c.Optional || !hasValue(rows, c.Name, value.Null))
 	})
-	others := where(omitted, func(c Column) bool { return !lists(o.coalesced, c) })
-	groups, isReordered := [][]any{rows}, false
-	if len(others) > 0 {
-		groups, isReordered = groupByEmpty(rows, others, t.Key)
+	if t.Driver == "mysql" && t.upserts() {
+		o.coalesced = t.worthCoalescing(rows, omitted, o)
 	}
+	others := where(omitted, func(c Column) bool { return !lists(o.coalesced, c) })
+	groups, isReordered := groupByEmpty(rows, others, t.Key)
 	columns := t.Columns
 	if len(o.fallbacks) > 0 { // a fallback uses the key, and the node expects the parameters in the order of the columns
 		columns = slices.Concat(t.complete.key, t.complete.others)
@@ -149,6 +156,20 @@ func (t *target) planOfOmitting(tx pipeline.Executor, rows []any, omitted []Colu
 		p.expected = &expected{stored: latest(rows, t.keyOf)}
 	}
 	return p
+}
+
+// worthCoalescing is for an upsert in MySQL, where a fallback costs a round trip for each row. It omits the columns that
+// have one, unless their combinations would divide the rows into many statements.
+func (t *target) worthCoalescing(rows []any, omitted []Column, o omissions) []Column {
+	plain := where(o.coalesced, func(c Column) bool { return o.fallbacks[c.Name] == nil })
+	if len(plain) == len(o.coalesced) {
+		return plain
+	}
+	groups, _ := groupByEmpty(rows, where(omitted, func(c Column) bool { return !lists(plain, c) }), t.Key)
+	if len(groups)*minRowsPerGroup <= len(rows) {
+		return plain
+	}
+	return o.coalesced
 }
 
 // planOfReplacing replaces the rows of each key. Of several results with one key, the last one counts.
