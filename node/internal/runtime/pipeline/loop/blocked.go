@@ -25,7 +25,7 @@ type blockedRecords struct {
 	outlets      []*outlet
 	strict       bool
 	removeAbsent func() error
-	batches      *pipeline.Spool[deferred]
+	batches      *batchSpool
 	count        int
 	isLastRound  bool
 	rows         map[string][]waitingRow // by table and key
@@ -38,7 +38,7 @@ type waitingRow struct{ id, values string }
 func newBlockedRecords(p *plan, blobs *service.Blobs, strict bool, removeAbsent func() error) *blockedRecords {
 	b := &blockedRecords{
 		blobs: blobs, outlets: p.outlets, strict: strict, removeAbsent: removeAbsent,
-		batches: pipeline.NewSpool[deferred](blobs), rows: map[string][]waitingRow{}, superseded: map[string]bool{},
+		batches: newBatchSpool(blobs), rows: map[string][]waitingRow{}, superseded: map[string]bool{},
 	}
 	for i, one := range p.phases {
 		if slices.ContainsFunc(one.targets(), func(o *outlet) bool { return o.Mirroring() != nil }) {
@@ -84,7 +84,7 @@ func (b *blockedRecords) retry(pass func([]*pipeline.Item) error) error {
 	for round, before := 1, math.MaxInt; b.count > 0; round++ {
 		batches := b.batches
 		b.isLastRound = b.strict || round == maxRounds || b.count == before
-		before, b.count, b.batches = b.count, 0, pipeline.NewSpool[deferred](b.blobs)
+		before, b.count, b.batches = b.count, 0, newBatchSpool(b.blobs)
 		clear(b.rows)
 		err := drain(batches, func(batch deferred) error {
 			b.firstStage = batch.Items[0].Blocked.Stage

@@ -1,6 +1,7 @@
 package loop
 
 import (
+	"iter"
 	"maps"
 	"slices"
 
@@ -37,7 +38,7 @@ func (d deferred) resume(outlets []*outlet) []*pipeline.Item {
 }
 
 // drain removes the elements of a spool, and calls visit with each until that fails.
-func drain[T any](spool *pipeline.Spool[T], visit func(T) error) error {
+func drain[T any](spool interface{ Drain() iter.Seq2[T, error] }, visit func(T) error) error {
 	for element, err := range spool.Drain() {
 		if err == nil {
 			err = visit(element)

@@ -41,9 +41,9 @@ type delivery struct {
 	marking     []*outlet     // the tables that can mark the query's rows
 	remembers   bool          // the node stores the claims of the step changed
 	earlyMarks  earlyMarks
-	late        *lateDelivery               // set if a target has a response
-	deferred    []*pipeline.Spool[deferred] // the batches that wait for each phase after the first
-	passed      int                         // the stages of the phase that the current batch has passed
+	late        *lateDelivery // set if a target has a response
+	deferred    []*batchSpool // the batches that wait for each phase after the first
+	passed      int           // the stages of the phase that the current batch has passed
 	stopped     bool
 }
 
@@ -62,7 +62,7 @@ func (d *delivery) open() (err error) {
 		o.identity = d.progress.identities[i]
 	}
 	for range d.phases[1:] {
-		d.deferred = append(d.deferred, pipeline.NewSpool[deferred](d.run.Blobs))
+		d.deferred = append(d.deferred, newBatchSpool(d.run.Blobs))
 	}
 	d.remembers = d.in.ChangedAt() >= 0 && d.run.Remembers
 	d.startTables()
