@@ -52,6 +52,9 @@ func (c *Call) doNow(op string, args []byte) ([]byte, error) {
 	return result, err
 }
 
+// OriginalJSON encodes a value. One that is the input or a recent response has the digits with which it arrived.
+func (c *Call) OriginalJSON(v any) []byte { return c.originals.restore(value.Append(nil, v)) }
+
 // Warn writes a line to the node's log.
 func (c *Call) Warn(message string, fields *value.Object) error {
 	_, err := c.Do("log", value.Of("level", "warn", "message", message, "fields", fields))

@@ -73,7 +73,7 @@ func (e *repeatableError) Unwrap() error { return e.error }
 
 // Judge returns the verdict on a response that may be used, and an error for any other.
 func Judge(run *pipeline.Run, connection string, r *Response, expected verdict.Expectation) (verdict.Verdict, error) {
-	v, err := Verdict(run.Blobs, r, expected)
+	v, err := Verdict(run, r, expected)
 	if err != nil || v.Reason == "" {
 		return v, err
 	}
@@ -85,15 +85,15 @@ func Judge(run *pipeline.Run, connection string, r *Response, expected verdict.E
 }
 
 // Verdict returns the meaning of a response, without acting on it. It fails only if a blob cannot be read.
-func Verdict(blobs *service.Blobs, r *Response, expected verdict.Expectation) (verdict.Verdict, error) {
+func Verdict(run *pipeline.Run, r *Response, expected verdict.Expectation) (verdict.Verdict, error) {
 	judged := verdict.Response{Status: r.Status, Headers: r.Headers, Redirects: r.Redirects, Omitted: r.omitted, Unframed: r.Unframed}
 	switch {
 	case r.Blob != nil:
-		if err := readEnds(blobs, *r.Blob, &judged); err != nil {
+		if err := readEnds(run.Blobs, *r.Blob, &judged); err != nil {
 			return verdict.Verdict{}, err
 		}
 	case r.JSON != nil:
-		judged.Body = value.Append(nil, r.JSON)
+		judged.Body = run.OriginalJSON(r.JSON)
 	case r.Bytes != nil:
 		judged.Body = r.Bytes
 	default:

@@ -33,6 +33,18 @@ func TestRepeatingRenewsATokenOnce(t *testing.T) {
 	}
 }
 
+func TestQuoteHasTheDigitsOfTheResponse(t *testing.T) {
+	const body = `{"ok":false,"fee":6.30}`
+	run := &pipeline.Run{Call: pipeline.NewCall(pipeline.Environment{Host: func(string, []byte) ([]byte, error) {
+		return []byte(`{"status":200,"json":` + body + `}`), nil
+	}})}
+	result, _ := run.Do("http.request", value.Of("connection", "api"))
+	r := &Response{Status: 200, JSON: value.Get(result, "json")}
+	if _, err := Judge(run, "api", r, verdict.Expectation{Role: verdict.Target}); err == nil || !strings.HasSuffix(run.Sentence(err), body) {
+		t.Errorf("got %v, want a rejection that quotes %s", err, body)
+	}
+}
+
 func TestLocationID(t *testing.T) {
 	for location, want := range map[string]any{
 		"https://host/a/17/?x=/y": "17", "/accounts('a%20b')": "a b", "a/%ff": "%ff", "https://host": nil, "": nil,
