@@ -40,7 +40,8 @@ func (f *Fragments) Next(doc []byte, text string) (value any, length int) {
 		if err != nil {
 			break
 		}
-		if length += n; s.cur == f.parent {
+		length += n
+		if s.cur == f.parent {
 			return f.mapper.value(f.parent.kids[0]), length
 		}
 	}

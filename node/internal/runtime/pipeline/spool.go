@@ -57,7 +57,8 @@ func (s *Spool[T]) All() iter.Seq2[T, error] {
 func (s *Spool[T]) Drain() iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		if first := s.first; first != nil {
-			if s.first = nil; !yield(*first, nil) {
+			s.first = nil
+			if !yield(*first, nil) {
 				return
 			}
 		}

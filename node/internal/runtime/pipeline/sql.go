@@ -173,7 +173,8 @@ func WithSavepoint(tx Executor, work func(tx Executor) error) error {
 			return failure
 		}
 	}
-	if _, err := tx.Exec("RELEASE SAVEPOINT signalbox", nil); failure == nil {
+	_, err := tx.Exec("RELEASE SAVEPOINT signalbox", nil)
+	if failure == nil {
 		return err
 	}
 	return failure

@@ -77,7 +77,8 @@ func (l Letter) RejectionOf() *base.Rejection {
 }
 
 func (l Letter) withoutCause() Letter {
-	if l.Rejection = nil; l.Record != nil {
+	l.Rejection = nil
+	if l.Record != nil {
 		record := *l.Record
 		record.Cause, l.Record = nil, &record
 	}

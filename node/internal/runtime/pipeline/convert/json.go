@@ -24,7 +24,8 @@ func toJSON(o *options) Converter {
 		if v == nil {
 			return asText(nil)
 		}
-		if v = embedded(v); returnsText {
+		v = embedded(v)
+		if returnsText {
 			return asText(value.JSON(v))
 		}
 		return v, nil

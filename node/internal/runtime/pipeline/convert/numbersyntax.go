@@ -144,7 +144,8 @@ func isCanonical(word string, mark byte) bool {
 	unsigned, isNegative := strings.CutPrefix(word, "-")
 	s := scanner{unsigned}
 	whole := s.digits()
-	if whole == "" || whole[0] == '0' && (len(whole) > 1 || isNegative && isZero(s.rest)) {
+	isNegativeZero := isNegative && isZero(s.rest)
+	if whole == "" || whole[0] == '0' && (len(whole) > 1 || isNegativeZero) {
 		return false
 	}
 	if len(s.rest) > 1 && s.rest[0] == mark && s.rest[1]-'0' <= 9 {

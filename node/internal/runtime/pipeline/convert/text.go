@@ -30,7 +30,8 @@ const maxCitedValues = 20
 // toText trims text, and checks the target's limits.
 func toText(o *options) Converter {
 	return converter(o, func(word string, from origin) (converted, error) {
-		if o.As == "number" && from != fromText && mayHaveThousands(word) && !strings.HasSuffix(word, "0") && isCanonical(word, '.') {
+		mayStayNumber := o.As == "number" && from != fromText
+		if mayStayNumber && mayHaveThousands(word) && !strings.HasSuffix(word, "0") && isCanonical(word, '.') {
 			return converted{literal: value.Number(word)}, o.checkSize(word)
 		}
 		result, err := o.checkText(word)

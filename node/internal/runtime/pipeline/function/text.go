@@ -274,7 +274,8 @@ func JoinList(separator any, elements []any, verbatim bool, budget pipeline.Budg
 		}
 	}
 	c := call{verbatim: verbatim, budget: budget}
-	if joined := c.join(separator, values); c.err == nil {
+	joined := c.join(separator, values)
+	if c.err == nil {
 		return joined, nil
 	}
 	return nil, c.err

@@ -39,7 +39,9 @@ func Field(from any, path string, retainsSpaces bool) (any, error) {
 	_, isRepeated := listOf(content, repetition)
 	_, isComposite := listOf(content, component)
 	// Package hl7 decodes escape sequences, and describes what is invalid. It returns only the first part of a composite value.
-	if !isValid || r.header == nil && p.name != "MSH" || !isRepeated && !isComposite && !isPlain(content) {
+	lacksHeader := r.header == nil && p.name != "MSH"
+	needsDecoding := !isRepeated && !isComposite && !isPlain(content)
+	if !isValid || lacksHeader || needsDecoding {
 		content, err = r.get(p.name, fields, p.withoutOccurrence(path))
 		p.parts = parts{}
 	}

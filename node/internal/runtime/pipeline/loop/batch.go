@@ -178,7 +178,8 @@ func (a *attempt) pass(all []*pipeline.Item) (err error) {
 		}
 	}
 	items, err := a.setAside(all)
-	if a.open = items; err != nil {
+	a.open = items
+	if err != nil {
 		return err
 	}
 	switch {

@@ -212,7 +212,8 @@ func (d *delivery) rejectRerouted(items []*pipeline.Item, producer int) {
 // how many items, from the first, have passed: all, unless a rejection has ended the run.
 func (d *delivery) deliver(items []*pipeline.Item) (passed int, err error) {
 	current := d.phases[d.phase]
-	if d.passed = 0; d.blocked != nil {
+	d.passed = 0
+	if d.blocked != nil {
 		d.passed = d.blocked.firstStage
 	}
 	for d.passed < len(current.stages) {

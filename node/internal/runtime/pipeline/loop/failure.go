@@ -28,7 +28,8 @@ func (a *attempt) storeFailure(cause error, input any) error {
 		return a.account.commit(store.Commit{End: end})
 	}
 	end.Records, end.Final = a.account.unlisted, final.Kind == reject.Unrecoverable
-	if end.Missing = final.Fields; final.Kind != reject.ShapeChanged {
+	end.Missing = final.Fields
+	if final.Kind != reject.ShapeChanged {
 		end.Missing = nil
 		for _, record := range end.Records {
 			end.Missing = union(end.Missing, record.Missing)

@@ -341,7 +341,8 @@ func (m *mapper) mapItem(item *pipeline.Item, all [][]any, budget *pipeline.Budg
 			all[i], hasResults, isRouted = results, true, isRouted || t.Conditional
 		}
 	}
-	if item.Results = nil; hasResults {
+	item.Results = nil
+	if hasResults {
 		item.Results = all
 	}
 	return nil

@@ -171,7 +171,8 @@ func (r *rehearsal) recordOf(item *pipeline.Item) (any, error) {
 	all := make([]any, len(item.Results))
 	for i, results := range item.Results {
 		r.reached[i] = r.reached[i] || len(results) > 0
-		if all[i] = results; item.Count > 0 {
+		all[i] = results
+		if item.Count > 0 {
 			all[i] = mapped(results, withSpooledRows)
 		}
 	}
@@ -190,8 +191,11 @@ func withSpooledRows(result any) any {
 
 // keyOf returns a record's key in the first table that has one. It pairs the rows of a job's query, which have no stable line.
 func (r *rehearsal) keyOf(item *pipeline.Item) (any, error) {
+	if !r.run.IsJob {
+		return nil, nil
+	}
 	for i, t := range r.in.Targets {
-		if table := t.Writer.Table; r.run.IsJob && table != nil && table.KeyOf != nil && t.Late == nil && len(item.Results[i]) > 0 {
+		if table := t.Writer.Table; table != nil && table.KeyOf != nil && t.Late == nil && len(item.Results[i]) > 0 {
 			key, err := table.KeyOf(item.Results[i][0])
 			return value.JSON(key), err
 		}

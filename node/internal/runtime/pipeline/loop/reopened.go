@@ -80,7 +80,8 @@ func (r *reopened) restore(all []*pipeline.Item, outlets []*outlet) error {
 		}
 		item := items[one.Index]
 		r.progress.any = true // the record has an entry, so the run does not fail as a whole
-		if item.Listed = one.Busy; one.Busy {
+		item.Listed = one.Busy
+		if one.Busy {
 			continue
 		}
 		isSuperseded, err := r.open(item, one.Entries, outlets)
@@ -106,7 +107,8 @@ func (r *reopened) open(item *pipeline.Item, stored []store.OpenEntry, outlets [
 		return false, err
 	}
 	identities, ok := r.identitiesOf(stored, input, outlets)
-	if item.Listed = !ok; !ok {
+	item.Listed = !ok
+	if !ok {
 		return false, nil
 	}
 	if isSuperseded, err := r.isSuperseded(item, stored); err != nil || isSuperseded {

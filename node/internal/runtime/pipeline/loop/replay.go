@@ -80,7 +80,8 @@ func setResults(item *pipeline.Item, o *outlet, results []any) {
 		return
 	}
 	item.Results = slices.Clone(item.Results)
-	if item.Results[o.index] = results; hasNoResults(item.Results) {
+	item.Results[o.index] = results
+	if hasNoResults(item.Results) {
 		item.Results = nil
 	}
 }

@@ -142,7 +142,8 @@ func withLeftovers(delivered []string, state *store.ResendState) []string {
 
 func setDelivered(items []*pipeline.Item, o *outlet, delivered bool) {
 	for _, item := range items {
-		if undeliver(item, o.Name); delivered {
+		undeliver(item, o.Name)
+		if delivered {
 			item.Delivered = append(item.Delivered, o.Name)
 		}
 	}

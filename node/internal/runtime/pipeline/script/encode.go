@@ -120,7 +120,8 @@ func (e *encoder) special(s special) {
 	}
 	e.patches = value.AppendString(append(e.patches, '['), s.kind)
 	for _, at := range e.path {
-		if e.patches = append(append(e.patches, ','), at.label...); at.label == "" {
+		e.patches = append(append(e.patches, ','), at.label...)
+		if at.label == "" {
 			e.patches = strconv.AppendInt(e.patches, int64(at.index), 10)
 		}
 	}

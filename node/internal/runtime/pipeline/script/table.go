@@ -82,7 +82,8 @@ func (l *linker) exportTable(w *pipeline.TableWriter) *value.Object {
 		})),
 		"rejection", l.export(w.Rejection, "e", func(args arguments) (any, error) {
 			refusal := w.Rejection(l.current(), l.importError(args.at(0)))
-			if l.job.errors.refusal = refusal; refusal == nil {
+			l.job.errors.refusal = refusal
+			if refusal == nil {
 				return nil, nil
 			}
 			return l.current().Sentence(refusal), nil

@@ -166,7 +166,8 @@ func unescape(raw string) string {
 	out := make([]byte, 0, len(raw))
 	for {
 		literal, rest, found := strings.Cut(raw, `\`)
-		if out = append(out, literal...); !found {
+		out = append(out, literal...)
+		if !found {
 			return string(out)
 		}
 		var r rune

@@ -12,10 +12,14 @@ func isSurrogate(r rune) bool { return r >= 0xd800 && r <= 0xdfff }
 // DecodeRune is like [utf8.DecodeRuneInString], but also reads an unpaired surrogate.
 func DecodeRune(s string) (r rune, size int) {
 	r, size = utf8.DecodeRuneInString(s)
-	if size == 1 && s[0] == 0xed && len(s) >= 3 && s[1]&0xe0 == 0xa0 && s[2]&0xc0 == 0x80 {
+	if size == 1 && startsWithSurrogate(s) {
 		return 0xd000 | rune(s[1]&0x3f)<<6 | rune(s[2]&0x3f), 3
 	}
 	return r, size
+}
+
+func startsWithSurrogate(s string) bool {
+	return len(s) >= 3 && s[0] == 0xed && s[1]&0xe0 == 0xa0 && s[2]&0xc0 == 0x80
 }
 
 // AppendRune is like [utf8.AppendRune], but also writes an unpaired surrogate.

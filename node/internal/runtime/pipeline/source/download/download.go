@@ -77,7 +77,8 @@ func (o *Options) fetch(run *pipeline.Run) (fetched, error) {
 		if err != nil {
 			return fetched{}, err
 		}
-		if file.Type, _, _ = strings.Cut(file.Type, ";"); charset != "" {
+		file.Type, _, _ = strings.Cut(file.Type, ";")
+		if charset != "" {
 			file.Type += "; charset=" + charset
 		}
 	}

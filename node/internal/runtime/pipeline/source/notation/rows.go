@@ -32,7 +32,8 @@ type rowCheck struct {
 
 func (c *rowCheck) add(row any) {
 	c.count++
-	if c.row = row; value.AsObject(row) == nil {
+	c.row = row
+	if value.AsObject(row) == nil {
 		c.row = value.Of("value", row)
 	}
 	c.Add(evidence.Position{Record: c.count, Line: c.count}, c)

@@ -97,7 +97,8 @@ func (p *pager) confirmEnd(ending string, later int, evidence string) error {
 // not reach.
 func (p *pager) requireFirst(first page) error {
 	hasTotal := len(first.verdict.Read.Totals) > 0
-	if p.paging.Style != byPage || p.paging.Start != nil || p.options.AllowPartial || hasTotal && !p.run.Preview {
+	startsByDefault := p.paging.Style == byPage && p.paging.Start == nil
+	if !startsByDefault || p.options.AllowPartial || hasTotal && !p.run.Preview {
 		return nil
 	}
 	record := firstOf(first.records)

@@ -104,7 +104,8 @@ func (c *Comparison) Withhold() {
 			}
 			hasAny = hasAny || len(results[i]) > 0
 		}
-		if item.Results = results; !hasAny {
+		item.Results = results
+		if !hasAny {
 			item.Results = nil
 		}
 	}

@@ -51,7 +51,8 @@ func newHeader(fields []pipeline.HeaderField) (h header, err error) {
 	h.fields = make([]headerField, len(fields))
 	for i := range fields {
 		f := &h.fields[i]
-		if f.HeaderField = &fields[i]; f.Type == "" {
+		f.HeaderField = &fields[i]
+		if f.Type == "" {
 			continue
 		}
 		name, options := value.AsString(f.Converter.Get("name")), value.AsObject(f.Converter.Get("options"))

@@ -86,7 +86,8 @@ func valuesOf(keys []*key, name string) []any {
 func hasControls(text string) bool {
 	for i := 0; i < len(text); {
 		r, size := value.DecodeRune(text[i:])
-		if r < ' ' || r >= 0xd800 && r <= 0xdfff || unicode.IsControl(r) && strings.ContainsAny(text, `"\`) {
+		isSurrogate := r >= 0xd800 && r <= 0xdfff
+		if r < ' ' || isSurrogate || unicode.IsControl(r) && strings.ContainsAny(text, `"\`) {
 			return true
 		}
 		i += size

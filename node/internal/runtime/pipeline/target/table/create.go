@@ -80,7 +80,8 @@ func (o *Options) createTable() string {
 	needsPrimary := !isDeclared && (o.Driver == "mysql" || o.Driver == "postgres" && o.Mode != Insert)
 	constraint := "UNIQUE"
 	// The key of an insert may be empty.
-	if needsPrimary && len(key) > 0 && o.Mode != Insert && (o.Driver != "mysql" || fitsIndex(key)) {
+	isIndexable := o.Driver != "mysql" || fitsIndex(key)
+	if needsPrimary && len(key) > 0 && o.Mode != Insert && isIndexable {
 		constraint = "PRIMARY KEY"
 	} else if needsPrimary {
 		parts = append(parts, o.surrogateKey())

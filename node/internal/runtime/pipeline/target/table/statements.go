@@ -40,7 +40,8 @@ func newStatements(table pipeline.TableName, columns []Column, key []string) *st
 func isPlainName(name string) bool {
 	for i, r := range name {
 		isLetter := r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z'
-		if !isLetter && (i == 0 || r != '_' && (r < '0' || r > '9')) {
+		mayFollow := r == '_' || r >= '0' && r <= '9'
+		if !isLetter && (i == 0 || !mayFollow) {
 			return false
 		}
 	}
