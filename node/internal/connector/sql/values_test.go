@@ -16,7 +16,8 @@ func TestValuesBindLikeTheirJSON(t *testing.T) {
 	for _, v := range []any{
 		nil, value.Null, true, "", "ü\"\x00", "\xff", "\xed\xa0\x80", value.Date("2027-01-08T10:00:00.000Z"),
 		value.Number("-7"), value.Number("1.5"), value.Number("1e+21"), value.Number("12345678901234567890"),
-		value.Of("base64", "AP8="), value.Of("x", 1), []any{"x"},
+		value.Of("base64", "AP8="), value.Of("x", 1),
+		[]any{"x"},
 	} {
 		rows = append(rows, value.Of("a", "first", "b", v))
 	}
@@ -32,7 +33,9 @@ func TestValuesBindLikeTheirJSON(t *testing.T) {
 
 func TestStoredValuesAreReadLikeTheirJSON(t *testing.T) {
 	for _, stored := range []any{
-		nil, false, "ü\n", "\xff", []byte{1}, json.RawMessage(`{"b":6.30,"1":[null]}`), uint64(math.MaxUint64),
+		nil, false, "ü\n", "\xff",
+		[]byte{1},
+		json.RawMessage(`{"b":6.30,"1":[null]}`), uint64(math.MaxUint64),
 		int64(-maxExact), int64(maxExact + 1), 0.1, 1e21, 1e-7, math.Copysign(0, -1), math.NaN(), math.Inf(-1),
 	} {
 		got, _ := valueOf(stored)
