@@ -4,15 +4,17 @@ import { Invalid, lookup, preview } from "@signalbox/sdk/integration";
 /** Passes records through a table lookup, and returns what becomes of each, and the number of queries. */
 function outcomes(ctx: Ctx, records: any[], { table, options, grouped }: any) {
   let queries = 0;
-  const batches = (...args: [string]) => (queries++, ctx.conn.sql("db").batches(...args));
-  const counting = { conn: { sql: () => ({ batches }) } } as unknown as Ctx;
+  const query = (sql: string, values: any) => (queries++, [...ctx.conn.sql("db").batches(sql, values, undefined, { localTimes: true })].flat());
+  // The lookup runs its queries on the transaction of its run. This one only counts them, so it needs no savepoints.
+  const transaction = new Map([["db", { query, exec: () => ({ affected: 0 }) }]]);
   const results = records.map(() => "skipped");
   const params = (_record: any, _meta: any, _ctx: any, item: any) => item.key ?? invalid();
-  const steps: any[] = [lookup("$row", { table, params, ...options })];
+  const step: any = lookup("$row", { table, params, ...options });
+  const steps: any[] = [{ ...step, start: (run: any) => step.start({ ...run, transaction }) }];
   if (grouped) steps.push({ groupBy: (record: any) => [record.index], rows: false });
   const map = ({ index, ...record }: any) => ((results[index] = JSON.stringify(record)), []);
-  const integration: any = { name: "lookups", steps, targets: [{ name: "target", map, writer: {} }] };
-  const { rejected } = preview(counting, records.map((record, index) => ({ ...record, index })), integration);
+  const integration: any = { name: "lookups", steps, targets: [{ name: "target", map, writer: { kind: "request", start: () => () => undefined } }] };
+  const { rejected } = preview(ctx, records.map((record, index) => ({ ...record, index })), integration);
   for (const { line, reason } of rejected) results[line - 1] = reason;
   return { results, queries };
 }
