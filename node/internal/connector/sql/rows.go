@@ -187,7 +187,16 @@ func instant(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) }
 func wallClock(t time.Time) string { return t.Format("2006-01-02T15:04:05.999999999Z") }
 
 // dateOnly writes a day.
-func dateOnly(t time.Time) string { return t.Format(time.DateOnly) }
+func dateOnly(t time.Time) string {
+	year, month, day := t.Date()
+	if year < 0 || year > 9999 {
+		return t.Format(time.DateOnly)
+	}
+	digit := func(n int) byte { return "0123456789"[n%10] } // Format is slow for every row of a query
+	return string([]byte{
+		digit(year / 1000), digit(year / 100), digit(year / 10), digit(year), '-', digit(int(month) / 10), digit(int(month)), '-', digit(day / 10), digit(day),
+	})
+}
 
 // decimalText writes a number that the database calls a decimal but hands over as a float.
 func decimalText(f float64) any {
