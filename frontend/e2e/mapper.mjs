@@ -129,14 +129,15 @@ async function repair({ page, step, look, at, api, post, part, fill, group, coun
     await page.getByRole('link', { name: 'Edit integration' }).click()
     await part('SQL table')
     await fill('Constant', 'portal', group('origin'))
-    await page.getByRole('tab', { name: 'Generated code' }).click()
-    await page.locator('.cm-content').getByText('Generated from integration.yaml').waitFor()
+    await page.getByRole('tab', { name: 'Package files' }).click()
+    await page.locator('.cm-content').getByText('name: prices').first().waitFor()
     await button('Review changes').click()
     await dialog.getByText('Edited manually: src/integration.ts').waitFor()
     assert.ok(await button('Save and deploy').isDisabled())
     await page.getByLabel('Overwrite the manual changes').check()
     await save()
-    assert.deepEqual((await source('prices.run'))['src/integration.ts'].text.match(/portal|supplier|colleague/g), ['portal'])
+    const saved = await source('prices.run')
+    assert.deepEqual((saved['integration.yaml'].text + saved['src/integration.ts'].text).match(/constant: (portal|supplier)|colleague/g), ['constant: portal'])
   })
 }
 

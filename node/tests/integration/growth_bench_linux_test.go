@@ -1,7 +1,6 @@
 package integration_test
 
 import (
-	"encoding/json"
 	"fmt"
 	"strconv"
 	"strings"
@@ -9,7 +8,6 @@ import (
 	"time"
 
 	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
@@ -18,20 +16,21 @@ import (
 // nodeCPU returns the CPU seconds that the node of a [processSite] spends during work.
 func (s *site) nodeCPU(work func()) float64 {
 	s.t.Helper()
-	var info struct{ PID int }
-	s.must(json.Unmarshal([]byte(s.read(s.Dir, datadir.Info)), &info))
-	ticks := func() (sum float64) {
-		_, rest, _ := strings.Cut(s.read(fmt.Sprintf("/proc/%d/stat", info.PID)), ") ")
-		for _, field := range strings.Fields(rest)[11:13] { // user and system time
-			n, err := strconv.ParseFloat(field, 64)
-			s.must(err)
-			sum += n
-		}
-		return sum
-	}
-	before := ticks()
+	before := s.totalCPU()
 	work()
-	return (ticks() - before) / 100
+	return s.totalCPU() - before
+}
+
+// totalCPU returns the CPU seconds that the node of a [processSite] has spent since it started.
+func (s *site) totalCPU() (seconds float64) {
+	s.t.Helper()
+	_, rest, _ := strings.Cut(s.procFile("stat"), ") ")
+	for _, field := range strings.Fields(rest)[11:13] { // user and system time
+		ticks, err := strconv.ParseFloat(field, 64)
+		s.must(err)
+		seconds += ticks / 100
+	}
+	return seconds
 }
 
 // TestLookupInLargeTable loads 150,000 records. In the large table, each has its own key. With -short, it loads a

@@ -63,7 +63,7 @@ export const todo = {
   'todo.help.position_reset': 'Die Tabelle wurde möglicherweise geleert, neu angelegt oder wiederhergestellt. Der Kanal liest nichts, bis Sie entscheiden.',
   'todo.help.queue_stopped': 'Dieser Empfänger ist angehalten, und seine späteren Nachrichten warten. Es geht weiter, sobald Sie die fehlgeschlagene Nachricht korrigiert, erneut gesendet oder verworfen haben.',
   'todo.help.rejected_records': 'Korrigieren oder verwerfen Sie jeden Datensatz.',
-  'todo.help.rejected_yaml': 'Die Einstellungen dieser Integration sind so nicht ausführbar. Sie führt daher ihren gespeicherten Code aus, ohne die Korrekturen dieser Version. Werte können falsch sein, bis Sie sie im Editor korrigieren und speichern. Nach dem Speichern behält ein leerer Wert den gespeicherten bei, sofern die Tabelle nicht auf Löschen eingestellt ist.',
+  'todo.help.rejected_yaml': 'Die Einstellungen dieser Integration sind so nicht ausführbar. Hat eine frühere Version ihren Mapping-Code erzeugt, läuft stattdessen dieser, und Werte können falsch sein; andernfalls läuft sie nicht. Korrigieren und speichern Sie sie im Editor. Nach dem Speichern behält ein leerer Wert den gespeicherten bei, sofern die Tabelle nicht auf Löschen eingestellt ist.',
   'todo.help.removal': 'Die Datensätze der Eingabe sind geschrieben, aber keine Zeile wurde entfernt. Bestätigen Sie nur, wenn die Eingabe vollständig ist.',
   'todo.help.removedIntegration': 'Die Integration wurde entfernt. Ihre Datensätze lassen sich daher nicht mehr korrigieren oder erneut senden. Verwerfen Sie sie.',
   'todo.help.request_ids': 'Wiederholt ein Agent einen Werkzeugaufruf aus diesem Zeitraum, wird das Werkzeug erneut ausgeführt.',

@@ -62,7 +62,7 @@ export const todo = {
   'todo.help.position_reset': 'The table may have been emptied, recreated or restored. The channel reads nothing until you decide.',
   'todo.help.queue_stopped': 'This receiver is stopped, and its later messages wait. It continues when you have corrected, resent or discarded the failed message.',
   'todo.help.rejected_records': 'Correct each record, or discard it.',
-  'todo.help.rejected_yaml': 'The settings of this integration cannot run as they are, so it runs its stored code, without the corrections of this release. Values may be wrong until you correct and save it in the editor. Once it is saved, an empty value retains the stored one, unless the table is set to erase it.',
+  'todo.help.rejected_yaml': 'The settings of this integration cannot run as they are. If an earlier release has generated its mapping code, that runs instead, and values may be wrong; otherwise it does not run. Correct and save it in the editor. Once it is saved, an empty value retains the stored one, unless the table is set to erase it.',
   'todo.help.removal': 'The input’s records are written, but no row was removed. Confirm only if the input is complete.',
   'todo.help.removedIntegration': 'The integration was removed, so its records can no longer be corrected or resent. Discard them.',
   'todo.help.request_ids': 'If an agent repeats a tool call from this period, the tool acts again.',

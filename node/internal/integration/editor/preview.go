@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/deploy"
@@ -22,7 +23,7 @@ import (
 // previewName replaces the name of a model in a preview, because that may not be valid yet.
 const previewName = "integration-preview"
 
-// Preview validates a model, generates its code, and runs that with the sample, if there is one.
+// Preview validates a model, generates its files, and runs it with the sample, if there is one.
 func (e Editor) Preview(ctx context.Context, in integrationapi.PreviewRequest) integrationapi.Preview {
 	warnings := e.CheckTables(ctx, &in.Model)
 	generated := generate.Generate(in.Model)
@@ -67,7 +68,7 @@ func errorAt(problems []model.Problem, at string) error {
 	return nil
 }
 
-// run passes a sample to the code of a model.
+// run passes a sample to a model.
 func (e Editor) run(ctx context.Context, m model.Model, s integrationapi.Sample) (*integrationapi.PreviewData, error) {
 	s = withExampleReadings(&m.Source, s)
 	if err := checkSample(m.Source, s); err != nil {
@@ -81,12 +82,8 @@ func (e Editor) run(ctx context.Context, m model.Model, s integrationapi.Sample)
 	if err := errors.Join(errorAt(generated.Problems, "source.query"), errorAt(generated.Problems, "source.request")); err != nil && s.Fetch {
 		return nil, err
 	}
-	code := deploy.Source{Name: m.Name, Files: map[string][]byte{engine.ModelModule: []byte(generated.Module)}}
-	for _, path := range generate.CodeFiles { // without the model, because an invalid one is previewed too
-		code.Files[path] = []byte(generated.Files[path])
-	}
 	result, err := e.Trials.PreviewIntegration(ctx, rehearse.IntegrationPreview{
-		Package: code, Service: generated.Service, Records: json.RawMessage(s.Records), Meta: metaOf(m, s), OnRead: e.OnRead, ColumnTypes: e.columnTypes,
+		Package: previewPackage(generated), Service: generated.Service, Records: json.RawMessage(s.Records), Meta: metaOf(m, s), OnRead: e.OnRead, ColumnTypes: e.columnTypes,
 		Input: func(blobs *service.Blobs) ([]byte, error) { return e.input(m, s, blobs) },
 	})
 	if err != nil {
@@ -106,6 +103,15 @@ func (e Editor) run(ctx context.Context, m model.Model, s integrationapi.Sample)
 		}
 	}
 	return &data, nil
+}
+
+// previewPackage omits the model's file, because an invalid one is previewed too.
+func previewPackage(generated generate.Result) deploy.Source {
+	files := map[string][]byte{engine.ModelModule: []byte(generated.Module)}
+	for _, path := range generate.CodeFiles {
+		files[path] = []byte(generated.Files[path])
+	}
+	return deploy.Source{Name: previewName, Files: files, Direct: effective.Direct(files, generated)}
 }
 
 // readingContent returns a source that reads pasted rows or a pasted response, instead of a query or request.

@@ -39,6 +39,7 @@ type Package struct {
 	Keyed fingerprint.Keyed // empty if edited code runs
 
 	runsEditedCode  bool
+	importsModel    bool   // its code has no mapping of its own
 	predatesRelease bool   // an earlier release has generated its code
 	rejection       string // why its integration.yaml cannot run
 	targets         []memory.Target
@@ -169,7 +170,7 @@ func packageOf(files map[string][]byte) *Package {
 		}
 		p.Model, p.Invalid = generate.Parse(files[model.File])
 		p.Edited = len(generate.Edited(texts)) > 0
-		p.runsEditedCode = effective.IsEdited(files)
+		p.runsEditedCode, p.importsModel = effective.IsEdited(files), generate.ImportsModel(files)
 		p.targets = fingerprint.Targets(p.Model)
 		if p.runsEditedCode {
 			p.targets = fingerprint.Edited(p.Model, files)

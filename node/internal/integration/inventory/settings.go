@@ -46,6 +46,9 @@ func (in *Integration) setting() adoption.Setting {
 	case in.Outdated:
 		s.Code = todoapi.SettingMapperCode
 		s.Reason = "the former mapper generated its code, which can store wrong values; edit and save it, or convert it with signalbox generate --force"
+	case in.rejection != "" && in.importsModel:
+		s.Code, s.Pinned = todoapi.SettingRejectedYAML, false
+		s.Reason = "it cannot run until this is corrected: " + in.rejection
 	case in.rejection != "":
 		s.Code, s.Pinned = todoapi.SettingRejectedYAML, false
 		s.Reason = "it runs its stored code, without the corrections of this release, so values may be wrong until this is corrected: " + in.rejection

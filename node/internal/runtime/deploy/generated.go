@@ -15,7 +15,7 @@ type Generator func(files map[string][]byte) Generated
 type Generated struct {
 	Files    map[string][]byte      // replace those of the package; nil if it runs its own code
 	Direct   []engine.DirectService // set if those files need no script
-	Errors   []engine.Message       // reject a new version; a stored one runs its own code
+	Errors   []engine.Message       // reject a new version; a stored one runs its own code, if it has any
 	Warnings []engine.Message
 	Ordered  string // the service that needs its messages in order, if any; also set if the package runs its own code
 	// Differences warns about definitions that are not as the package describes them. It may be nil.
@@ -52,8 +52,8 @@ const awaitsUpgradeWarning = "until every member is upgraded, the package runs t
 
 // generated returns the code that replaces that of a source. Its error is a [*engine.BuildError].
 func (m *modules) generated(src Source) (Generated, error) {
-	if m.generate == nil {
-		return Generated{}, nil
+	if m.generate == nil || src.Direct != nil {
+		return Generated{Direct: src.Direct}, nil
 	}
 	g := m.generate(src.Files)
 	if src.stored {
@@ -95,6 +95,9 @@ func (m *modules) setUpgraded(upgraded bool) {
 // GeneratedFiles returns the files that this node runs instead of those of a stored package, if they differ.
 func (d *Deployer) GeneratedFiles(src Source) map[string][]byte {
 	g, _, _ := d.modules.toRun(src) //nolint:errcheck // a stored package has none
+	if g.Direct != nil {
+		delete(g.Files, engine.ModelModule) // only its tests run it
+	}
 	maps.DeleteFunc(g.Files, func(path string, content []byte) bool { return slices.Equal(content, src.Files[path]) })
 	return g.Files
 }

@@ -33,8 +33,11 @@ const settingsFile = "signalbox.yaml"
 // Source is a package of services as its author wrote it: file contents by path,
 // relative and with forward slashes.
 type Source struct {
-	Name   string
-	Files  map[string][]byte
+	Name  string
+	Files map[string][]byte
+	// Direct, if set, is served instead of the files. It is for a source that is never stored, such as that of a preview.
+	Direct []engine.DirectService
+
 	stored bool // it comes from the ODB: what was taken once is taken as it is
 	quiet  bool // see [engine.Source.Quiet]
 }

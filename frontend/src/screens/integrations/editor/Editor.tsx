@@ -105,5 +105,5 @@ function Notices() {
 function Code() {
   const files = Object.entries(useEditing().draft.preview?.files ?? {})
   if (files.length === 0) return <Blank title={t('builder.code.none')} />
-  return <Viewer files={Object.fromEntries(files.map(([path, text]) => [path, { text }]))} place={{ file: 'src/integration.ts' }} />
+  return <Viewer files={Object.fromEntries(files.map(([path, text]) => [path, { text }]))} place={{ file: 'integration.yaml' }} />
 }
