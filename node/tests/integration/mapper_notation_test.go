@@ -5,7 +5,7 @@ import (
 	"bytes"
 	"fmt"
 	"net/http"
-	"regexp"
+	"os"
 	"strings"
 	"testing"
 
@@ -72,12 +72,8 @@ func TestFileInAnotherNotation(t *testing.T) {
 		m := b.invoices(t, "released")
 		b.save(t, m, "")
 		files := generate.Generate(m).Files
-		_, code, _ := strings.Cut(files["src/integration.ts"], "\n")
-		earlier := regexp.MustCompile(`(?s),\s*\[\s*\{ path: \["due"\].*?read: "comma" \},?\s*\]`).ReplaceAllString(code, "")
-		if earlier == code {
-			t.Fatalf("the code lists no columns:\n%s", code)
-		}
-		files["src/integration.ts"] = generate.Stamp("//", earlier)
+		earlier := kittest.Must(os.ReadFile("testdata/uncheckednotation.ts"))(t) // it lists no columns to check
+		files["src/integration.ts"] = generate.Stamp("//", string(earlier))
 		source := api.Package{Name: m.Name, Files: map[string]api.File{}}
 		for name, text := range files {
 			source.Files[name] = api.File{Text: text}
