@@ -200,5 +200,5 @@ export const relay = service({ name: "manual.relay", handle: (ctx, message: any)
 	built := saveRelay(t, n, "built", "", "{name: lab, connection: lab, hl7: {}, fields: [{to: MSH-5, value: {constant: WARD}}]}")
 	mllpRate(t, built) // warms up the engine
 	own, theirs := testkit.Medians(5, func() float64 { return mllpRate(t, built) }, func() float64 { return mllpRate(t, manual) })
-	testkit.Report(t, testkit.Measured("HL7 relay from the builder", own, "/s").Against("a handwritten service", theirs).AtLeast(0.35).Target(0.5))
+	testkit.Report(t, testkit.Measured("HL7 relay from the builder", own, "/s").Against("a handwritten service", theirs).AtLeast(0.45).Target(0.7))
 }

@@ -234,7 +234,8 @@ func (l *Ledger) saveEarlierAttempt(ctx context.Context, a *attempt) (unsaved *p
 func (l *Ledger) resume(ctx context.Context, a *attempt) error {
 	unsaved, err := l.saveEarlierAttempt(ctx, a)
 	var h header
-	if err == nil {
+	// Only the balancer's retry on another node can have stored a header under the ID of a new request.
+	if err == nil && (!a.request.isNew() || !l.cfg.Alone()) {
 		h, err = l.findHeader(ctx, a)
 	}
 	if err == nil && !a.stored && a.formerKey != "" {

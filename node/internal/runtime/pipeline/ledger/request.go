@@ -54,6 +54,9 @@ func (r *request) isIdentified() bool { return r != nil && r.fromSender && r.has
 // isAnonymous reports whether only its fingerprint leads a sender's retry to the run.
 func (r *request) isAnonymous() bool { return r != nil && r.fromSender && !r.hasOwnID }
 
+// isNew reports whether a request has a generated ID, and is known to repeat no identical one.
+func (r *request) isNew() bool { return r.isAnonymous() && !r.claimed && !r.entry.Unchecked }
+
 // isAbandoned reports whether the sender has stopped waiting.
 func (r *request) isAbandoned() bool { return r != nil && r.fromSender && !r.senderWaits() }
 
