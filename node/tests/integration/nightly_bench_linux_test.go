@@ -99,23 +99,39 @@ func (b stockBench) loadWithNode(name string) loadRates {
 
 func (b stockBench) loadWithPython() loadRates {
 	b.t.Helper()
-	// The distribution's build is optimized, and has the drivers.
-	python := testservers.Program(b.t, "/usr/bin/python3", "python3")
-	settings := map[string]any{"database": filepath.Join(b.Dir, "data", "db.sqlite")}
-	if server := b.db.server; server != nil {
+	settings, path := b.pythonSettings(b.db), b.tempFile(b.file)
+	return b.measure("Python", func() float64 { return b.python("nightly.py", b.db.driver, settings, path) })
+}
+
+// pythonSettings returns the arguments with which a script connects to a database, as JSON.
+func (s *site) pythonSettings(db database) string {
+	s.t.Helper()
+	settings := map[string]any{"database": filepath.Join(s.Dir, "data", "db.sqlite")}
+	if server := db.server; server != nil {
 		settings = map[string]any{"host": server.Host, "port": server.Port, "user": server.User, "password": server.Password, "database": server.Database}
 	}
 	encoded, err := json.Marshal(settings)
-	b.must(err)
-	path := filepath.Join(b.t.TempDir(), "stock.csv")
-	b.must(os.WriteFile(path, []byte(b.file), 0o600))
-	return b.measure("Python", func() float64 {
-		script := exec.CommandContext(b.t.Context(), python, "testdata/nightly.py", b.db.driver, string(encoded), path)
-		if out, err := script.CombinedOutput(); err != nil {
-			b.t.Fatalf("%v: %s", err, out)
-		}
-		return (script.ProcessState.UserTime() + script.ProcessState.SystemTime()).Seconds()
-	})
+	s.must(err)
+	return string(encoded)
+}
+
+func (s *site) tempFile(content string) (path string) {
+	s.t.Helper()
+	path = filepath.Join(s.t.TempDir(), "file")
+	s.must(os.WriteFile(path, []byte(content), 0o600))
+	return path
+}
+
+// python runs a script of testdata, and returns its CPU seconds.
+func (s *site) python(name string, args ...string) float64 {
+	s.t.Helper()
+	// The distribution's build is optimized, and has the drivers.
+	python := testservers.Program(s.t, "/usr/bin/python3", "python3")
+	script := exec.CommandContext(s.t.Context(), python, append([]string{filepath.Join("testdata", name)}, args...)...)
+	if out, err := script.CombinedOutput(); err != nil {
+		s.t.Fatalf("%v: %s", err, out)
+	}
+	return (script.ProcessState.UserTime() + script.ProcessState.SystemTime()).Seconds()
 }
 
 func (b stockBench) databaseSeconds() float64 {
