@@ -165,8 +165,11 @@ func (o *CSVFormat) AppendRow(out []byte, fields []string) []byte {
 const byteOrderMark = "\uFEFF"
 
 func needsQuotes(field string, comma rune) bool {
-	for _, r := range field {
-		if r == comma || r == '"' || r == '\r' || r == '\n' {
+	if comma >= utf8.RuneSelf && strings.ContainsRune(field, comma) {
+		return true
+	}
+	for i := range len(field) {
+		if b := field[i]; b <= '"' && (b == '"' || b == '\r' || b == '\n') || rune(b) == comma && b < utf8.RuneSelf {
 			return true
 		}
 	}

@@ -155,6 +155,12 @@ func (s *CSVStream) tooLarge(line int) error {
 
 // record reads the next record into the table's fields.
 func (s *CSVStream) record() (CSVRow, error) {
+	if text, ok := s.table.plainRecord(); ok {
+		if len(text) > s.maxRow {
+			return CSVRow{}, s.tooLarge(s.table.first)
+		}
+		return CSVRow{Line: s.table.first, Text: text}, nil
+	}
 	for t := s.table; ; {
 		at, line := t.at, t.line
 		t.cells = 0

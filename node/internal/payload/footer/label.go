@@ -64,7 +64,23 @@ func (r Row) label() string {
 }
 
 // HasTotalLabel reports whether a row's first text has a word such as Total or Summe. It is cheap enough for every row.
-func (r Row) HasTotalLabel() bool { return r.hasWord(isTotalWord) }
+func (r Row) HasTotalLabel() bool {
+	return (r.Text != "" || mayHaveTotalWord(r.label())) && r.hasWord(isTotalWord)
+}
+
+// mayHaveTotalWord is false for an ASCII text without three letters in a row, such as most keys.
+func mayHaveTotalWord(text string) bool {
+	letters := 0
+	for i := range len(text) {
+		if letters++; (text[i]|0x20)-'a' > 'z'-'a' {
+			letters = 0
+		}
+		if letters == len("sum") || text[i] > unicode.MaxASCII {
+			return true
+		}
+	}
+	return false
+}
 
 // lineStart returns the line up to its first gap, because a label can cross fixed columns.
 func (r Row) lineStart() string {

@@ -121,11 +121,11 @@ func NewCheck(columns []Column) *Check {
 // Done reports whether every column has shown its configured notation, so that no further record matters.
 func (c *Check) Done() bool { return c.open == 0 }
 
-// Unsettled yields the columns that are still examined.
-func (c *Check) Unsettled() iter.Seq[*Column] {
-	return func(yield func(*Column) bool) {
+// Unsettled yields the columns that are still examined, and whether further numbers without a notation cannot matter.
+func (c *Check) Unsettled() iter.Seq2[*Column, bool] {
+	return func(yield func(*Column, bool) bool) {
 		for i := range c.columns {
-			if column := &c.columns[i]; !column.isSettled() && !yield(&column.Column) {
+			if column := &c.columns[i]; !column.isSettled() && !yield(&column.Column, column.isTyped) {
 				return
 			}
 		}

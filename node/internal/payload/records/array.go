@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/library"
 	"signalbox.internal/node/library/xmlmap"
 )
 
@@ -51,7 +50,7 @@ func (a *array) Next() (Record, error) {
 	if len(value) > a.window.limit {
 		return Record{}, recordTooLarge(r.Line, a.window.limit, "")
 	}
-	if err := library.CheckDepth(value, 0); err != nil {
+	if err := checkDepth(value); err != nil {
 		r.Value, r.Err = nil, err
 	}
 	return r, nil

@@ -11,6 +11,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"signalbox.internal/node/library"
+	"signalbox.internal/node/library/ordered"
 )
 
 // lines reads the formats that have one record per line. Blank lines are not records.
@@ -21,6 +22,7 @@ type lines struct {
 	limit   int
 	advice  string // for a first line that is too long; empty selects the usual one
 	parse   func(string) (any, error)
+	ignore  func(string) bool // see [Options.Ignore]
 	isWhole func(string) bool // nil if no line shows that
 }
 
@@ -29,7 +31,7 @@ func newLines(text io.Reader, o Options) *lines {
 }
 
 func scanLines(text io.Reader, o Options, split bufio.SplitFunc, parse func(string) (any, error)) *lines {
-	l := &lines{scanner: bufio.NewScanner(text), skip: o.CSV.Skip, limit: o.limit(), parse: parse}
+	l := &lines{scanner: bufio.NewScanner(text), skip: o.CSV.Skip, limit: o.limit(), parse: parse, ignore: o.Ignore}
 	l.scanner.Buffer(make([]byte, 0, min(64<<10, l.limit)), l.limit+len("\r\n"))
 	l.scanner.Split(split)
 	return l
@@ -62,7 +64,7 @@ func lineSplitter() bufio.SplitFunc {
 
 // splitLines splits at LF, CR LF and CR, and drops a DOS end mark.
 func splitLines(data []byte, atEOF bool) (int, []byte, error) {
-	end := bytes.IndexAny(data, "\r\n")
+	end := lineEnd(data)
 	switch {
 	case end < 0 && atEOF && len(data) > 0:
 		return len(data), bytes.TrimSuffix(data, []byte{0x1A}), nil
@@ -72,6 +74,25 @@ func splitLines(data []byte, atEOF bool) (int, []byte, error) {
 		return end + 2, data[:end], nil
 	}
 	return end + 1, data[:end], nil
+}
+
+// lineEnd returns the index of the first CR or LF, or -1. It searches in parts, because a text can lack either.
+func lineEnd(data []byte) int {
+	const partSize = 512
+	for from := 0; from < len(data); from += partSize {
+		part := data[from:min(from+partSize, len(data))]
+		end := bytes.IndexByte(part, '\n')
+		if end >= 0 {
+			part = part[:end]
+		}
+		if cr := bytes.IndexByte(part, '\r'); cr >= 0 {
+			end = cr
+		}
+		if end >= 0 {
+			return from + end
+		}
+	}
+	return -1
 }
 
 // Next implements [Reader].
@@ -88,7 +109,7 @@ func (l *lines) Next() (Record, error) {
 			continue
 		}
 		r := checked(Record{Line: l.line, Raw: l.scanner.Text()})
-		if r.Err == nil {
+		if r.Err == nil && (l.ignore == nil || !l.ignore(r.Raw)) {
 			r.Value, r.Err = l.parse(r.Raw)
 		}
 		return r, nil
@@ -109,9 +130,16 @@ func (l *lines) tooLarge(line int) error {
 	return recordTooLarge(line, l.limit, l.advice)
 }
 
+func checkDepth(value json.RawMessage) error {
+	if len(value) <= ordered.MaxDepth {
+		return nil
+	}
+	return library.CheckDepth(value, 0)
+}
+
 func parseJSON(text string) (any, error) {
 	value := json.RawMessage(text)
-	if err := library.CheckDepth(value, 0); err != nil {
+	if err := checkDepth(value); err != nil {
 		return nil, err
 	}
 	if !gjson.ValidBytes(value) {

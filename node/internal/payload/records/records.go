@@ -73,9 +73,9 @@ type Options struct {
 	TempDir      string // for the string table of a large workbook
 
 	Outline *Outline // is filled by the readers of JSON arrays and XML; can be nil
-	// IgnoreXML, if set, selects by their text the XML records that need no value. They are then not validated either. It
-	// gets only records without comments, CDATA sections and processing instructions.
-	IgnoreXML func(raw string) bool
+	// Ignore, if set, selects by their text the lines and XML records that need no value. They are then not validated
+	// either. It gets no XML record with a comment, a CDATA section or a processing instruction.
+	Ignore func(raw string) bool
 
 	textRows bool // see [File.UseTextRows]
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"slices"
 )
 
 // errWindowFull ends a read when a decoder has buffered more than one record may have.
@@ -14,11 +15,12 @@ var errWindowFull = errors.New("the window is full")
 type window struct {
 	from  io.Reader
 	limit int
-	held  []byte
-	start int64 // offset of held in the text
-	line  int   // at start
-	cr    bool  // the byte before start is CR
+	held  []byte // a part of storage
+	start int64  // offset of held in the text
+	line  int    // at start
+	cr    bool   // the byte before start is CR
 
+	storage []byte
 	outline *Outline // can be nil
 }
 
@@ -35,6 +37,10 @@ func (w *window) Read(p []byte) (int, error) {
 		return 0, errWindowFull
 	}
 	n, err := w.from.Read(p[:min(len(p), readSize)])
+	if len(w.held)+n > cap(w.held) { // reuse the space of the released text
+		w.storage = slices.Grow(w.storage[:0], 2*(len(w.held)+n))
+		w.held = append(w.storage, w.held...)
+	}
 	w.held = append(w.held, p[:n]...)
 	return n, err
 }
@@ -61,7 +67,10 @@ func (w *window) drop(offset int64) {
 	if len(gone) == 0 {
 		return
 	}
-	w.line += bytes.Count(gone, []byte("\n")) + bytes.Count(gone, []byte("\r")) - bytes.Count(gone, []byte("\r\n"))
+	w.line += bytes.Count(gone, []byte("\n"))
+	if returns := bytes.Count(gone, []byte("\r")); returns > 0 {
+		w.line += returns - bytes.Count(gone, []byte("\r\n"))
+	}
 	if w.cr && gone[0] == '\n' {
 		w.line--
 	}

@@ -27,7 +27,7 @@ type elements struct {
 	cursor  *cursor
 	decoder *xml.Decoder
 	options library.XMLOptions
-	ignore  func(raw string) bool // see [Options.IgnoreXML]
+	ignore  func(raw string) bool // see [Options.Ignore]
 	path    []string              // local names that end a record's path; empty means the children of the root
 
 	open     []element
@@ -61,7 +61,7 @@ func newXML(r io.Reader, o Options) (*elements, error) {
 		return nil, err
 	}
 	w := newWindow(text, o)
-	e := &elements{window: w, cursor: newCursor(w), options: o.XML, ignore: o.IgnoreXML}
+	e := &elements{window: w, cursor: newCursor(w), options: o.XML, ignore: o.Ignore}
 	e.decoder = xml.NewDecoder(e.cursor)
 	e.options.Unicode, e.options.MaxBytes = true, w.limit+2*maxContext
 	e.decoder.Strict = false // an unknown entity is an error in one record only

@@ -29,6 +29,15 @@ type part struct {
 
 	offset, tokenEnd, itemEnd int64
 	readErr                   error
+
+	scanner    plainScanner
+	copy       string // of the buffer of in, up to the offset copyEnd
+	copyEnd    int64
+	plainBytes int64    // that the decoder has not seen
+	emptyTag   xml.Name // the end tag that the scanner's last tag implies
+
+	last           [2]byte // that the decoder has read
+	decoderIsAhead bool    // it has the start of the next token, or an implied end tag
 }
 
 func openPart(entry archive.Entry) (*part, error) {
@@ -58,6 +67,7 @@ func (p *part) ReadByte() (b byte, err error) {
 		err = fault.New(fault.Limit, "%s in the workbook has a value of more than %d bytes, or a row or section of more than %d bytes",
 			fault.Quote(p.name), maxTokenBytes, maxItemBytes)
 	} else if b, err = p.in.ReadByte(); err == nil || errors.Is(err, io.EOF) {
+		p.last = [2]byte{p.last[1], b}
 		return b, err
 	}
 	p.readErr = entryError(err)
@@ -68,34 +78,61 @@ func (p *part) ReadByte() (b byte, err error) {
 func (p *part) startItem() { p.itemEnd = p.offset + maxItemBytes }
 
 // token returns the next token. The end of the entry is an error.
-func (p *part) token() (xml.Token, error) {
+func (p *part) token() (token, error) {
+	if name := p.emptyTag; name.Local != "" {
+		p.emptyTag = xml.Name{}
+		return token{kind: endTag, Name: name}, nil
+	}
 	p.tokenEnd = min(p.offset+maxTokenBytes, p.itemEnd)
-	token, err := p.decoder.RawToken()
+	if t, ok := p.plainToken(); ok {
+		return t, nil
+	}
+	t, err := p.decoder.RawToken()
 	switch {
 	case p.readErr != nil:
-		return nil, p.readErr
+		return token{}, p.readErr
 	case errors.Is(err, io.EOF):
-		return nil, damaged("%s is incomplete", fault.Quote(p.name))
+		return token{}, damaged("%s is incomplete", fault.Quote(p.name))
 	case err != nil:
-		return nil, damaged("%s is not valid XML near byte %d", fault.Quote(p.name), p.offset)
+		return token{}, damaged("%s is not valid XML near byte %d", fault.Quote(p.name), p.offset)
 	}
-	return token, nil
+	_, isStart := t.(xml.StartElement)
+	p.decoderIsAhead = isStart && p.last[0] == '/' || p.decoder.InputOffset() != p.offset-p.plainBytes
+	return tokenOf(t), nil
+}
+
+// plainToken reads a token without the decoder, if it is plain and in the buffer.
+func (p *part) plainToken() (_ token, ok bool) {
+	if p.decoderIsAhead {
+		return token{}, false
+	}
+	buffered := p.in.Buffered()
+	if p.offset >= p.copyEnd {
+		data, _ := p.in.Peek(buffered) //nolint:errcheck // it reads nothing
+		p.copy, p.copyEnd = string(data), p.offset+int64(buffered)
+	}
+	text := p.copy[len(p.copy)-int(p.copyEnd-p.offset):]
+	t, length := p.scanner.scan(text)
+	if length == 0 || p.offset+int64(length) >= p.tokenEnd {
+		return token{}, false
+	}
+	if t.kind == startTag && text[length-2] == '/' {
+		p.emptyTag = t.Name
+	}
+	_, _ = p.in.Discard(length) // it is buffered
+	p.offset, p.plainBytes = p.offset+int64(length), p.plainBytes+int64(length)
+	return t, true
 }
 
 // child returns the next start tag at any depth, or false at the end tag of parent.
 func (p *part) child(parent string) (xml.StartElement, bool, error) {
 	for {
-		token, err := p.token()
-		if err != nil {
+		t, err := p.token()
+		if err != nil || t.kind == endTag && t.Name.Local == parent {
 			return xml.StartElement{}, false, err
 		}
-		switch t := token.(type) {
-		case xml.StartElement:
-			return t, true, nil
-		case xml.EndElement:
-			if t.Name.Local == parent {
-				return xml.StartElement{}, false, nil
-			}
+		if t.kind == startTag {
+			return t.StartElement, true, nil
 		}
 	}
 }
@@ -116,17 +153,15 @@ func (p *part) each(parent string, visit func(xml.StartElement) error) error {
 // appendText appends the text up to the next end tag.
 func (p *part) appendText(text []byte) ([]byte, error) {
 	for {
-		token, err := p.token()
+		t, err := p.token()
 		if err != nil {
 			return nil, err
 		}
-		switch t := token.(type) {
-		case xml.CharData:
-			if text = append(text, t...); len(text) > maxTokenBytes {
-				return nil, fault.New(fault.Limit, "the workbook has a cell of more than %d bytes", maxTokenBytes)
-			}
-		case xml.EndElement:
+		if t.kind == endTag {
 			return text, nil
+		}
+		if text = append(text, t.text...); len(text) > maxTokenBytes {
+			return nil, fault.New(fault.Limit, "the workbook has a cell of more than %d bytes", maxTokenBytes)
 		}
 	}
 }

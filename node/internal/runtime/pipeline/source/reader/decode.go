@@ -1,6 +1,7 @@
 package reader
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"fmt"
@@ -19,6 +20,9 @@ import (
 	"signalbox.internal/node/library/ordered"
 )
 
+// blockCells is the number of cells that consecutive rows allocate together.
+const blockCells = 64
+
 var errExpanded = fmt.Errorf("together with the names of its fields, the record is larger than the limit of %d bytes; "+
 	"split it, or check source.format", maxExpanded)
 
@@ -29,6 +33,7 @@ type decoder struct {
 	parser  value.Parser
 	shapes  value.Shapes
 	scratch []byte
+	cells   []any // the unused rest of a block
 
 	document records.Document
 	columns  *value.Shape // of a CSV table; nil if the JSON of its rows is needed
@@ -66,7 +71,7 @@ func (d *decoder) decode(record records.Record) (decoded, error) {
 			return d.texts(value.FromOrdered(v, &d.shapes))
 		}
 	case json.RawMessage:
-		return d.json(record, v)
+		return d.json(record)
 	case hl7.Message:
 		text, err := v.MarshalJSON()
 		if err != nil {
@@ -84,7 +89,11 @@ func (d *decoder) decode(record records.Record) (decoded, error) {
 }
 
 func (d *decoder) row(fields []string) *value.Object {
-	values := make([]any, len(fields))
+	if len(d.cells) < len(fields) {
+		d.cells = make([]any, max(len(fields), blockCells))
+	}
+	values := d.cells[:len(fields):len(fields)]
+	d.cells = d.cells[len(fields):]
 	for i, field := range fields {
 		values[i] = field
 	}
@@ -139,17 +148,24 @@ func (d *decoder) tree(tree any) (_ decoded, err error) {
 }
 
 // json decodes a record that is valid JSON.
-func (d *decoder) json(record records.Record, text json.RawMessage) (decoded, error) {
-	var members int
-	d.scratch, members = appendCompact(d.scratch[:0], text)
-	compact := string(d.scratch)
-	v := d.parser.ParseValid(compact)
+func (d *decoder) json(record records.Record) (decoded, error) {
+	text := strings.TrimSpace(record.Raw)
+	members, spaces, containers := survey(text)
+	v := d.parser.ParseValid(text)
 	if countKeys(v) != members {
-		if err := checkKeys(gjson.ParseBytes(text), 0); err != nil {
+		if err := checkKeys(gjson.Parse(text), 0); err != nil {
 			return d.damaged(record, err)
 		}
 	}
-	return decoded{value: v, id: d.ids.JSON("", compact), size: len(compact)}, nil
+	size := len(text) - spaces
+	if spaces > 0 && containers > maxScanDepth { // the canonical form retains the white space of deeper levels
+		compact := bytes.NewBuffer(d.scratch[:0])
+		if err := json.Compact(compact, []byte(text)); err != nil {
+			return decoded{}, err
+		}
+		d.scratch, text = compact.Bytes(), compact.String()
+	}
+	return decoded{value: v, id: d.ids.JSON("", text), size: size}, nil
 }
 
 func (d *decoder) compactJSON(text string) decoded {
@@ -162,9 +178,8 @@ func (d *decoder) damaged(record records.Record, damage error) (decoded, error) 
 	return text, err
 }
 
-// appendCompact appends valid JSON without its white space, and counts the members of its objects.
-func appendCompact(out, text []byte) (_ []byte, members int) {
-	from := 0
+// survey counts in valid JSON the members of objects, the white space between tokens, and the objects and arrays.
+func survey(text string) (members, spaces, containers int) {
 	for i := 0; i < len(text); i++ {
 		switch b := text[i]; {
 		case b == '"':
@@ -176,10 +191,12 @@ func appendCompact(out, text []byte) (_ []byte, members int) {
 		case b == ':':
 			members++
 		case b <= ' ':
-			out, from = append(out, text[from:i]...), i+1
+			spaces++
+		case b == '{', b == '[':
+			containers++
 		}
 	}
-	return append(out, text[from:]...), members
+	return members, spaces, containers
 }
 
 // countKeys counts the keys of all objects in a value.

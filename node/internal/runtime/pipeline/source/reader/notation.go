@@ -6,6 +6,7 @@ import (
 	"errors"
 	"strings"
 
+	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/payload/notation"
 	"signalbox.internal/node/internal/payload/records"
 	"signalbox.internal/node/internal/runtime/pipeline"
@@ -33,7 +34,12 @@ func (in *Input) CheckNotation(ctx context.Context, columns []notation.Column) (
 func (in *Input) examineFiles(ctx context.Context, columns []notation.Column) (Verdict, error) {
 	var check *notation.Check
 	options := in.options
-	options.IgnoreXML = func(raw string) bool { return isUnmarked(check, raw, hasNoMarkInXML) }
+	switch options.Format {
+	case payload.XML:
+		options.Ignore = func(raw string) bool { return isUnmarkedXML(check, raw) }
+	case payload.JSONL:
+		options.Ignore = func(raw string) bool { return isUnmarkedJSON(check, raw) }
+	}
 	file, err := records.Open(ctx, in.source, options)
 	if err != nil {
 		return Verdict{}, err
@@ -79,7 +85,7 @@ func examine(ctx context.Context, d records.Document, check *notation.Check, set
 			return ctx.Err()
 		}
 		check.CommaSeparated = check.CommaSeparated || isCommaSeparated(record)
-		if _, isJSON := record.Value.(json.RawMessage); isJSON && isUnmarked(check, record.Raw, hasNoMarkInJSON) {
+		if lacksEvidence(check, &record) {
 			continue
 		}
 		current.set(d.Format, record.Value)
@@ -88,8 +94,21 @@ func examine(ctx context.Context, d records.Document, check *notation.Check, set
 	return nil
 }
 
+func lacksEvidence(check *notation.Check, record *records.Record) bool {
+	switch v := record.Value.(type) {
+	case *records.TextRow:
+		return isUnmarkedRow(check, v)
+	case json.RawMessage:
+		return isUnmarkedJSON(check, record.Raw)
+	}
+	return record.Value == nil && record.Err == nil // see [records.Options.Ignore]
+}
+
 // isCommaSeparated reports whether a comma separates the cells of a row. A table with one column shows no delimiter.
 func isCommaSeparated(record records.Record) bool {
+	if record.Delimiter != ',' || record.Err != nil {
+		return false
+	}
 	isQuotedCell := strings.HasPrefix(record.Raw, `"`) && strings.Count(record.Raw, `"`) == 2 && strings.HasSuffix(strings.TrimSpace(record.Raw), `"`)
-	return record.Delimiter == ',' && record.Err == nil && strings.Contains(record.Raw, ",") && !isQuotedCell
+	return strings.Contains(record.Raw, ",") && !isQuotedCell
 }

@@ -126,6 +126,13 @@ func (b *body) peek() (records.Record, error) {
 
 // Next implements [records.Reader].
 func (b *body) Next() (records.Record, error) {
+	if b.skipLast == 0 && len(b.held) == 0 && b.err == nil {
+		record, err := b.Document.Next()
+		if b.err = err; err == nil {
+			b.last = record
+		}
+		return record, err
+	}
 	record, err := b.peek()
 	if err != nil {
 		return record, err
