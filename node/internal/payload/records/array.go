@@ -19,14 +19,19 @@ type array struct {
 	decoder *json.Decoder
 	path    []string
 	inside  bool
+
+	isPlain    bool  // the decoder is suspended; see [array.plainElement]
+	hasElement bool  // one was read meanwhile
+	skipped    int64 // what the decoder's offsets lack
 }
 
 func newArray(text io.Reader, o Options) *array {
 	w := newWindow(text, o)
-	a := &array{window: w, decoder: json.NewDecoder(w), path: strings.FieldsFunc(o.Path, func(r rune) bool { return r == '/' })}
-	a.decoder.UseNumber()
-	return a
+	return &array{window: w, decoder: newDecoder(w), path: strings.FieldsFunc(o.Path, func(r rune) bool { return r == '/' })}
 }
+
+// offset returns the end of the decoder's last token.
+func (a *array) offset() int64 { return a.decoder.InputOffset() + a.skipped }
 
 // Next implements [Reader].
 func (a *array) Next() (Record, error) {
@@ -34,16 +39,13 @@ func (a *array) Next() (Record, error) {
 		if err := a.enter(); err != nil {
 			return Record{}, err
 		}
-		a.inside = true
+		a.inside, a.isPlain = true, true
+		a.window.release(a.offset())
 	}
-	if !a.decoder.More() {
-		return Record{}, a.leave()
+	value, end, err := a.element()
+	if err != nil {
+		return Record{}, err
 	}
-	var value json.RawMessage
-	if err := a.decoder.Decode(&value); err != nil {
-		return Record{}, a.failure(err)
-	}
-	end := a.decoder.InputOffset()
 	a.window.release(end - int64(len(value)))
 	r := checked(Record{Line: a.window.line, Raw: string(value), Value: value})
 	a.window.releaseRecord(end)
@@ -56,12 +58,32 @@ func (a *array) Next() (Record, error) {
 	return r, nil
 }
 
+// element returns the next element, with its end.
+func (a *array) element() (value json.RawMessage, end int64, err error) {
+	if a.isPlain {
+		if value, end := a.plainElement(); value != nil {
+			return value, end, nil
+		}
+		if err := a.resume(); err != nil {
+			return nil, 0, a.failure(err)
+		}
+	}
+	if !a.decoder.More() {
+		return nil, 0, a.leave()
+	}
+	var decoded json.RawMessage
+	if err := a.decoder.Decode(&decoded); err != nil {
+		return nil, 0, a.failure(err)
+	}
+	return decoded, a.offset(), nil
+}
+
 func (a *array) token() (json.Token, error) {
 	t, err := a.decoder.Token()
 	if err != nil {
 		return nil, a.failure(err)
 	}
-	a.window.release(a.decoder.InputOffset())
+	a.window.release(a.offset())
 	return t, nil
 }
 

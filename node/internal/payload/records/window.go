@@ -20,6 +20,7 @@ type window struct {
 	line  int    // at start
 	cr    bool   // the byte before start is CR
 
+	err     error // of from
 	storage []byte
 	outline *Outline // can be nil
 }
@@ -33,16 +34,38 @@ func newWindow(from io.Reader, o Options) *window {
 
 // Read implements [io.Reader].
 func (w *window) Read(p []byte) (int, error) {
+	from := len(w.held)
+	err := w.fill(min(len(p), readSize))
+	return copy(p, w.held[from:]), err
+}
+
+// fill appends up to size bytes. The error of the text is final.
+func (w *window) fill(size int) error {
 	if len(w.held) > w.limit+readSize {
-		return 0, errWindowFull
+		return errWindowFull
 	}
-	n, err := w.from.Read(p[:min(len(p), readSize)])
-	if len(w.held)+n > cap(w.held) { // reuse the space of the released text
-		w.storage = slices.Grow(w.storage[:0], 2*(len(w.held)+n))
+	if w.err != nil {
+		return w.err
+	}
+	length := len(w.held)
+	if length+size > cap(w.held) { // reuse the space of the released text
+		w.storage = slices.Grow(w.storage[:0], 2*(length+size))
 		w.held = append(w.storage, w.held...)
 	}
-	w.held = append(w.held, p[:n]...)
-	return n, err
+	var n int
+	n, w.err = w.from.Read(w.held[length : length+size])
+	w.held = w.held[:length+n]
+	return w.err
+}
+
+// reach reads until the retained text has an index, and reports whether it does.
+func (w *window) reach(index int) bool {
+	for index >= len(w.held) {
+		if w.fill(readSize) != nil {
+			break
+		}
+	}
+	return index < len(w.held)
 }
 
 // upTo returns the retained text before an offset. It is valid until the next read.

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"cmp"
 	"strings"
 
 	"signalbox.internal/node/library/xmlmap"
@@ -11,8 +12,6 @@ import (
 type cursor struct {
 	window *window
 	next   int64 // the offset of the decoder's next byte
-	err    error // that follows the text in the window
-	buffer []byte
 
 	hiddenBytes int64
 	hiddenLines int
@@ -24,21 +23,17 @@ type cursor struct {
 }
 
 func newCursor(w *window) *cursor {
-	return &cursor{window: w, buffer: make([]byte, readSize), ahead: min(readSize, w.limit)}
+	return &cursor{window: w, ahead: min(readSize, w.limit)}
 }
-
-func (c *cursor) fill() { _, c.err = c.window.Read(c.buffer) }
 
 // ReadByte implements [io.ByteReader].
 func (c *cursor) ReadByte() (byte, error) {
-	for c.next == c.window.start+int64(len(c.window.held)) {
-		if c.err != nil {
-			return 0, c.err
-		}
-		c.fill()
+	index := int(c.next - c.window.start)
+	if index >= len(c.window.held) && !c.window.reach(index) {
+		return 0, cmp.Or(c.window.err, errWindowFull)
 	}
 	c.next++
-	return c.window.held[c.next-1-c.window.start], nil
+	return c.window.held[index], nil
 }
 
 // Read implements [io.Reader].
@@ -118,10 +113,8 @@ func mayHideEnd(content, name string) bool {
 func (c *cursor) lookAhead() string {
 	w := c.window
 	end := c.textStart + int64(len(c.text))
-	if isComplete := c.err != nil && end == w.start+int64(len(w.held)); !isComplete && end < max(w.start+int64(c.ahead), c.next) {
-		for c.err == nil && len(w.held) < min(2*c.ahead, w.limit) {
-			c.fill()
-		}
+	if isComplete := w.err != nil && end == w.start+int64(len(w.held)); !isComplete && end < max(w.start+int64(c.ahead), c.next) {
+		w.reach(min(2*c.ahead, w.limit))
 		c.text, c.textStart = string(w.held), w.start
 		c.forget() // it would retain the earlier text
 	}
