@@ -14,7 +14,6 @@ func TestLargeRecordsStayWithinMemory(t *testing.T) {
 	t.Setenv("GOMEMLIMIT", "200MiB")
 	const maxMegabytes = 250
 	s := processSite(t)
-	s.deploy("formats", "    fields:\n", "#", "      - {to", "#", "format: csv, for: program", "format: jsonl")
 	const header, row = "sku,name,qty,price,day,status", "A,%s,1,2.5,2027-01-08,active"
 	converts := func(what, content string) {
 		t.Helper()
@@ -24,7 +23,9 @@ func TestLargeRecordsStayWithinMemory(t *testing.T) {
 		s.equal("the lines of "+what, strings.Count(result, "\n"), rows)
 		testkit.Report(t, testkit.Measured("peak RSS for "+what, s.peakMegabytes(), "MB").Under(maxMegabytes))
 	}
-	converts("5,000 columns", header+","+numbered(5000, "column %d", ",")+"\n"+strings.Repeat(fmt.Sprintf(row, "a")+strings.Repeat(",1", 5000)+"\n", 2000))
+	s.deploy("formats", "format: csv, for: program", "format: jsonl", "    fields:\n", "    fields:\n"+numbered(5000, "      - {to: c%d, value: c%[1]d}\n", ""))
+	converts("5,000 columns", header+","+numbered(5000, "c%d", ",")+"\n"+strings.Repeat(fmt.Sprintf(row, "a")+strings.Repeat(",1", 5000)+"\n", 2000))
+	s.deployFormats("csv", "jsonl")
 	converts("rows of 3 MB", header+"\n"+strings.Repeat(fmt.Sprintf(row, strings.Repeat("x", 3_000_000))+"\n", 100))
 
 	s.dropLarge(header + "\n" + fmt.Sprintf(row, strings.Repeat("x", 50_000_000)) + "\n")
