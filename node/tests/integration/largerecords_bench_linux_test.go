@@ -23,7 +23,8 @@ func TestLargeRecordsStayWithinMemory(t *testing.T) {
 		s.equal("the lines of "+what, strings.Count(result, "\n"), rows)
 		testkit.Report(t, testkit.Measured("peak RSS for "+what, s.peakMegabytes(), "MB").Under(maxMegabytes))
 	}
-	s.deploy("formats", "format: csv, for: program", "format: jsonl", "    fields:\n", "    fields:\n"+numbered(5000, "      - {to: c%d, value: c%[1]d}\n", ""))
+	// A target can have 1,000 fields.
+	s.deploy("formats", "format: csv, for: program", "format: jsonl", "    fields:\n", "    fields:\n"+numbered(990, "      - {to: c%d, value: c%[1]d}\n", ""))
 	converts("5,000 columns", header+","+numbered(5000, "c%d", ",")+"\n"+strings.Repeat(fmt.Sprintf(row, "a")+strings.Repeat(",1", 5000)+"\n", 2000))
 	s.deployFormats("csv", "jsonl")
 	converts("rows of 3 MB", header+"\n"+strings.Repeat(fmt.Sprintf(row, strings.Repeat("x", 3_000_000))+"\n", 100))

@@ -19,6 +19,7 @@ type array struct {
 	decoder *json.Decoder
 	path    []string
 	inside  bool
+	ignore  func(raw string) bool // see [Options.Ignore]
 
 	isPlain    bool  // the decoder is suspended; see [array.plainElement]
 	hasElement bool  // one was read meanwhile
@@ -27,7 +28,7 @@ type array struct {
 
 func newArray(text io.Reader, o Options) *array {
 	w := newWindow(text, o)
-	return &array{window: w, decoder: newDecoder(w), path: strings.FieldsFunc(o.Path, func(r rune) bool { return r == '/' })}
+	return &array{window: w, decoder: newDecoder(w), ignore: o.Ignore, path: strings.FieldsFunc(o.Path, func(r rune) bool { return r == '/' })}
 }
 
 // offset returns the end of the decoder's last token.
@@ -42,40 +43,43 @@ func (a *array) Next() (Record, error) {
 		a.inside, a.isPlain = true, true
 		a.window.release(a.offset())
 	}
-	value, end, err := a.element()
+	r, end, err := a.element()
 	if err != nil {
 		return Record{}, err
 	}
-	a.window.release(end - int64(len(value)))
-	r := checked(Record{Line: a.window.line, Raw: string(value), Value: value})
+	size := len(r.Raw)
+	a.window.release(end - int64(size))
+	r.Line = a.window.line
 	a.window.releaseRecord(end)
-	if len(value) > a.window.limit {
+	if size > a.window.limit {
 		return Record{}, recordTooLarge(r.Line, a.window.limit, "")
 	}
+	value, _ := r.Value.(json.RawMessage)
+	r = checked(r)
 	if err := checkDepth(value); err != nil {
 		r.Value, r.Err = nil, err
 	}
 	return r, nil
 }
 
-// element returns the next element, with its end.
-func (a *array) element() (value json.RawMessage, end int64, err error) {
+// element returns the text and value of the next element, with its end.
+func (a *array) element() (_ Record, end int64, _ error) {
 	if a.isPlain {
-		if value, end := a.plainElement(); value != nil {
-			return value, end, nil
+		if r, end := a.plainElement(); end > 0 {
+			return r, end, nil
 		}
 		if err := a.resume(); err != nil {
-			return nil, 0, a.failure(err)
+			return Record{}, 0, a.failure(err)
 		}
 	}
 	if !a.decoder.More() {
-		return nil, 0, a.leave()
+		return Record{}, 0, a.leave()
 	}
-	var decoded json.RawMessage
-	if err := a.decoder.Decode(&decoded); err != nil {
-		return nil, 0, a.failure(err)
+	var value json.RawMessage
+	if err := a.decoder.Decode(&value); err != nil {
+		return Record{}, 0, a.failure(err)
 	}
-	return decoded, a.offset(), nil
+	return Record{Raw: string(value), Value: value}, a.offset(), nil
 }
 
 func (a *array) token() (json.Token, error) {

@@ -1,7 +1,6 @@
 package records
 
 import (
-	"bytes"
 	"encoding/json"
 	"io"
 	"strings"
@@ -14,24 +13,30 @@ import (
 // As long as the elements of an array are valid objects, they are read without the decoder, which takes three times as
 // long. The decoder then resumes, and reads the end of the array or reports the fault.
 
-// plainElement returns the object at the start of the window, with its end. It returns nil for anything else.
-func (a *array) plainElement() (element json.RawMessage, end int64) {
+// plainElement returns the object at the start of the window, with its end. That is 0 for anything else.
+func (a *array) plainElement() (r Record, end int64) {
 	start := a.skipSpace(0)
 	if a.hasElement {
 		if !a.has(start) || a.window.held[start] != ',' {
-			return nil, 0
+			return r, 0
 		}
 		start = a.skipSpace(start + 1)
 	}
 	if !a.has(start) || a.window.held[start] != '{' {
-		return nil, 0
+		return r, 0
 	}
 	length := a.objectEnd(start)
-	if length == 0 || !gjson.ValidBytes(a.window.held[start:length]) {
-		return nil, 0
+	if length == 0 {
+		return r, 0
+	}
+	if r.Raw = string(a.window.held[start:length]); a.ignore == nil || !a.ignore(r.Raw) {
+		if !gjson.Valid(r.Raw) {
+			return r, 0
+		}
+		r.Value = json.RawMessage(r.Raw)
 	}
 	a.hasElement = true
-	return bytes.Clone(a.window.held[start:length]), a.window.start + int64(length)
+	return r, a.window.start + int64(length)
 }
 
 // has reports whether the window has an index, after reading as far as necessary.

@@ -14,7 +14,7 @@ func ReadCSV(r io.Reader, o Options) (Reader, error) {
 	o.CSV.Charset = cmp.Or(o.CSV.Charset, o.Charset)
 	stream, err := library.NewCSVStream(r, o.CSV, o.limit())
 	if err == nil && o.textRows && len(stream.Columns()) > 0 {
-		return newTextTable(table{stream}), nil
+		return newTextTable(table{stream}, o.RowsInUse), nil
 	}
 	return table{stream}, err
 }

@@ -54,10 +54,16 @@ type textTable struct {
 	rows     []TextRow      // the unused rest of the current block
 	fields   []string       // for those rows
 	size     int            // of the text in the current block
+
+	ring []TextRow // if set, the rows that are reused instead; see [Options.RowsInUse]
+	turn int
 }
 
-func newTextTable(from table) *textTable {
+func newTextTable(from table, rowsInUse int) *textTable {
 	t, separator := &textTable{table: from, object: ordered.Like(from.Columns()), indexes: map[string]int{}}, "{"
+	if rowsInUse > 0 {
+		t.ring = make([]TextRow, rowsInUse)
+	}
 	for i, name := range from.Columns() {
 		t.indexes[name] = i
 		t.prefixes, separator = append(t.prefixes, separator+string(ordered.AppendText(nil, name))+":"), ","
@@ -75,6 +81,12 @@ func (t *textTable) Next() (Record, error) {
 }
 
 func (t *textTable) newRow(fields []string, size int) *TextRow {
+	if t.ring != nil {
+		t.turn = (t.turn + 1) % len(t.ring)
+		row := &t.ring[t.turn]
+		row.table, row.fields = t, append(row.fields[:0], fields...)
+		return row
+	}
 	if t.size += size; len(t.rows) == 0 || t.size > blockBytes {
 		n := 1 + blockFields/len(fields)
 		t.rows, t.fields, t.size = make([]TextRow, n), make([]string, n*len(fields)), size

@@ -30,6 +30,9 @@ type Parser struct {
 	keys   []string // a stack, with those of the objects that are being read
 	values []any
 	shapes Shapes
+
+	// RepeatedKeys counts the objects so far that have repeated a key.
+	RepeatedKeys int
 }
 
 // Parse is like the function [Parse].
@@ -118,6 +121,9 @@ func (p *Parser) object() *Object {
 	}
 	p.at++
 	shape := p.shapes.Of(p.keys[firstKey:])
+	if len(shape.keys) < len(p.keys)-firstKey {
+		p.RepeatedKeys++
+	}
 	p.keys = p.keys[:firstKey]
 	return shape.New(p.pop(firstValue))
 }

@@ -56,21 +56,34 @@ func Float(f float64) Number {
 
 // NumberOf returns the number for a valid JSON literal, such as 6.3 for 6.30.
 func NumberOf(literal string) Number {
-	if isShortest(literal) || !number.Held(literal) {
+	if short, ok := shortened(literal); ok {
+		return Number(short)
+	}
+	if !number.Held(literal) {
 		return Number(literal)
 	}
 	return Float(Number(literal).Float())
 }
 
-// isShortest recognizes most literals that JavaScript writes in the same way.
-func isShortest(literal string) bool {
-	if len(literal) > 15 || literal == "-0" || strings.ContainsAny(literal, "eE") {
-		return false
+// shortened handles most literals, which JavaScript writes in the same way except for the zeros that end a fraction.
+func shortened(literal string) (_ string, ok bool) {
+	const alwaysHeld = 15
+	if len(literal) > alwaysHeld {
+		return "", false
 	}
-	if strings.IndexByte(literal, '.') < 0 {
-		return true
+	end, hasPoint := 0, false
+	for i := range len(literal) {
+		switch b := literal[i]; {
+		case b == 'e', b == 'E':
+			return "", false
+		case b == '.':
+			hasPoint = true
+		case b != '0' || !hasPoint:
+			end = i + 1
+		}
 	}
-	return literal[len(literal)-1] != '0' && !strings.Contains(literal, "0.000000")
+	literal = literal[:end]
+	return literal, literal != "-0" && !strings.HasPrefix(strings.TrimPrefix(literal, "-"), "0.000000")
 }
 
 // Float returns the nearest float.

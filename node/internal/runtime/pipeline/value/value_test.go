@@ -54,3 +54,14 @@ func FuzzParse(f *testing.F) {
 		}
 	})
 }
+
+func TestShortLiteralsAreWrittenAsTheirFloats(t *testing.T) {
+	for _, sign := range []string{"", "-"} {
+		for _, literal := range []string{"0", "0.0", "100", "100.00", "10.050", "0.000001", "0.0000010", "0.00000010", "1.0000001", "0.10", "1E2", "1.0e-7"} {
+			literal = sign + literal
+			if got, want := value.NumberOf(literal), value.Float(value.Number(literal).Float()); got != want {
+				t.Errorf("%s: got %s; want %s", literal, got, want)
+			}
+		}
+	}
+}

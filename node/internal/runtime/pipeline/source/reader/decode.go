@@ -31,6 +31,7 @@ var errExpanded = fmt.Errorf("together with the names of its fields, the record 
 type decoder struct {
 	ids     *identify.Counter
 	parser  value.Parser
+	form    identify.TextForm
 	shapes  value.Shapes
 	scratch []byte
 	cells   []any // the unused rest of a block
@@ -102,39 +103,42 @@ func (d *decoder) row(fields []string) *value.Object {
 
 // texts decodes a record that has only valid texts, and so needs no JSON for its ID.
 func (d *decoder) texts(record any) (decoded, error) {
-	size := 0
-	id := d.ids.Form("", func(out []byte) []byte {
-		form := identify.AppendForm(out, record)
-		size = len(form) - len(out) + beyondForm(record, 0)
-		return form
-	})
-	if size > maxExpanded {
+	id, size := d.identify(func(out []byte) []byte { return identify.AppendForm(out, record) })
+	beyond, _ := beyondForm(record, 0)
+	if size += beyond; size > maxExpanded {
 		return decoded{}, errExpanded
 	}
 	return decoded{value: record, id: id, size: size}, nil
 }
 
+// identify returns the ID and the size of the canonical form that a function appends.
+func (d *decoder) identify(appendForm func(out []byte) []byte) (id string, size int) {
+	id = d.ids.Form("", func(out []byte) []byte {
+		form := appendForm(out)
+		size = len(form) - len(out)
+		return form
+	})
+	return id, size
+}
+
 // beyondForm returns by how much the JSON of a value is longer than its canonical form. It has a colon after each key,
-// but no comma after the last member.
-func beyondForm(v any, depth int) (bytes int) {
-	bytes, members := membersOf(v)
-	if len(members) == 0 || depth == maxScanDepth {
-		return 0
+// but no comma after the last member. isDeep means that the form has the JSON of some levels.
+func beyondForm(v any, depth int) (extra int, isDeep bool) {
+	members, isList := v.([]any)
+	object := value.AsObject(v)
+	if !isList && object == nil || depth == maxScanDepth {
+		return 0, isList || object != nil
+	}
+	if object != nil {
+		extra, members = object.Len(), object.Values()
 	}
 	for _, member := range members {
 		if _, isText := member.(string); !isText {
-			bytes += beyondForm(member, depth+1)
+			inner, hasDeep := beyondForm(member, depth+1)
+			extra, isDeep = extra+inner, isDeep || hasDeep
 		}
 	}
-	return bytes - len(",")
-}
-
-// membersOf returns the values in an object or a list, and the number of their keys.
-func membersOf(v any) (keys int, members []any) {
-	if object := value.AsObject(v); object != nil {
-		return object.Len(), object.Values()
-	}
-	return 0, value.AsList(v)
+	return extra - min(len(members), len(",")), isDeep
 }
 
 // tree decodes a value of package ordered.
@@ -150,22 +154,18 @@ func (d *decoder) tree(tree any) (_ decoded, err error) {
 // json decodes a record that is valid JSON.
 func (d *decoder) json(record records.Record) (decoded, error) {
 	text := strings.TrimSpace(record.Raw)
-	members, spaces, containers := survey(text)
+	d.parser.RepeatedKeys = 0
 	v := d.parser.ParseValid(text)
-	if countKeys(v) != members {
-		if err := checkKeys(gjson.Parse(text), 0); err != nil {
-			return d.damaged(record, err)
-		}
+	if beyond, isDeep := beyondForm(v, 0); !isDeep && d.parser.RepeatedKeys == 0 {
+		id, size := d.identify(func(out []byte) []byte { return d.form.Append(out, text) })
+		return decoded{value: v, id: id, size: size + beyond}, nil
 	}
-	size := len(text) - spaces
-	if spaces > 0 && containers > maxScanDepth { // the canonical form retains the white space of deeper levels
-		compact := bytes.NewBuffer(d.scratch[:0])
-		if err := json.Compact(compact, []byte(text)); err != nil {
-			return decoded{}, err
-		}
-		d.scratch, text = compact.Bytes(), compact.String()
+	if err := checkKeys(gjson.Parse(text), 0); err != nil {
+		return d.damaged(record, err)
 	}
-	return decoded{value: v, id: d.ids.JSON("", text), size: size}, nil
+	var compact bytes.Buffer // the canonical form would retain the white space of deep levels
+	err := json.Compact(&compact, []byte(text))
+	return decoded{value: v, id: d.ids.JSON("", compact.String()), size: compact.Len()}, err
 }
 
 func (d *decoder) compactJSON(text string) decoded {
@@ -176,36 +176,6 @@ func (d *decoder) damaged(record records.Record, damage error) (decoded, error) 
 	text, err := d.tree(unparsed(d.document, record))
 	text.damage = damage
 	return text, err
-}
-
-// survey counts in valid JSON the members of objects, the white space between tokens, and the objects and arrays.
-func survey(text string) (members, spaces, containers int) {
-	for i := 0; i < len(text); i++ {
-		switch b := text[i]; {
-		case b == '"':
-			for i++; text[i] != '"'; i++ {
-				if text[i] == '\\' {
-					i++
-				}
-			}
-		case b == ':':
-			members++
-		case b <= ' ':
-			spaces++
-		case b == '{', b == '[':
-			containers++
-		}
-	}
-	return members, spaces, containers
-}
-
-// countKeys counts the keys of all objects in a value.
-func countKeys(v any) (keys int) {
-	keys, members := membersOf(v)
-	for _, member := range members {
-		keys += countKeys(member)
-	}
-	return keys
 }
 
 // unparsed returns the text of a damaged record, and a guess at its columns as the starting point of a correction.

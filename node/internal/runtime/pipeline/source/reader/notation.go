@@ -37,7 +37,7 @@ func (in *Input) examineFiles(ctx context.Context, columns []notation.Column) (V
 	switch options.Format {
 	case payload.XML:
 		options.Ignore = func(raw string) bool { return isUnmarkedXML(check, raw) }
-	case payload.JSONL:
+	case payload.JSON, payload.JSONL:
 		options.Ignore = func(raw string) bool { return isUnmarkedJSON(check, raw) }
 	}
 	file, err := records.Open(ctx, in.source, options)

@@ -35,6 +35,9 @@ func TestTheNotationCheckFindsEvidenceAmongIntegers(t *testing.T) {
 			if c.format == "xml" {
 				s.settings.Records, s.content = []string{"r", "o"}, `<r xmlns:p="urn:p">`+s.content+"</r>"
 			}
+			if c.format == "jsonl" && comma == "," {
+				s.settings.Format, s.content = "json", "["+strings.ReplaceAll(s.content, "\n", ",\n")+"{}]"
+			}
 			verdict, err := s.open(t).CheckNotation(t.Context(), []notation.Column{{Path: strings.Split(c.path, "."), Read: "point"}})
 			if err != nil || len(verdict.Conflicts) != 1 || verdict.Conflicts[0].Examples[1].Line != 52 {
 				t.Errorf("%s with %s: got %+v, %v; want a conflict in line 52", c.record, comma, verdict, err)

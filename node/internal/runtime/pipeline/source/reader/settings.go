@@ -59,6 +59,7 @@ func (s *Settings) options(tempDir string) (records.Options, error) {
 	rules.TempDir = tempDir
 	options, format := rules.RecordOptions(), payload.FormatOf(s.Format).Format
 	options.ExactHL7 = s.ExactHL7
+	options.RowsInUse = s.SkipLast + 3 // a [body] also has the next row and the current one, while it reads another
 	if s.isTree() && len(s.Records) == 0 || !format.HasRecords() {
 		format.Read = func(r io.Reader, o records.Options) (records.Reader, error) { return readDocument(rules, r, o) }
 		options.Formats = append([]records.Format{format}, options.Formats...)
