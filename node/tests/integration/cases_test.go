@@ -26,7 +26,7 @@ func TestCases(t *testing.T) {
 			for _, kind := range folder.databases(t) {
 				t.Run(kind, func(t *testing.T) {
 					t.Parallel()
-					runCase(t, pool, folder, kind)
+					runCase(t, pool, folder, kind, nil)
 				})
 			}
 		})
@@ -67,9 +67,9 @@ type caseSite struct {
 	failure string                          // correlation ID of the last failed run
 }
 
-func runCase(t *testing.T, pool *casePool, folder caseFolder, kind string) {
+func runCase(t *testing.T, pool *casePool, folder caseFolder, kind string, edit func(model.Model, map[string][]byte)) {
 	testkit.NoRerun(t)
-	c := &caseSite{site: &site{t: t, name: pool.newName()}, folder: folder, spec: folder.load(t, kind), kind: kind, seen: map[string]bool{}, ids: map[string]string{}}
+	c := &caseSite{site: &site{t: t, name: pool.newName(), editCode: edit}, folder: folder, spec: folder.load(t, kind), kind: kind, seen: map[string]bool{}, ids: map[string]string{}}
 	if !c.validate() {
 		return
 	}

@@ -35,6 +35,8 @@ type site struct {
 	name    string
 	last    integrationapi.Run // the run that await returned last
 	awaited map[string]bool    // attempts that await has returned
+
+	editCode func(m model.Model, files map[string][]byte) // changes the generated package; it may be nil
 }
 
 func newSite(t *testing.T) *site {
@@ -137,6 +139,9 @@ func (s *site) deployModel(m model.Model) {
 	files := map[string][]byte{}
 	for path, text := range result.Files {
 		files[path] = []byte(text)
+	}
+	if s.editCode != nil {
+		s.editCode(m, files)
 	}
 	_, err := s.API.Call(s.t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{api.NewPackage(m.Name, files)}}))
 	s.must(err)

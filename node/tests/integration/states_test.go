@@ -171,7 +171,7 @@ func TestThreeStates(t *testing.T) {
 						t.Fatal(err)
 					}
 				}
-				runCase(t, pool, folder, kind)
+				runCase(t, pool, folder, kind, nil)
 			})
 		}
 	}
