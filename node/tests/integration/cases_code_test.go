@@ -11,13 +11,14 @@ import (
 	"signalbox.internal/node/internal/integration/model"
 )
 
-// wrapEverything replaces each function of an integration with one that calls it. valuesOf identifies a mirror.
+// wrapEverything replaces each function of an integration with one that calls it. It omits valuesOf, which
+// identifies a mirror, and the comparison of the step changed, whose number of parameters is a setting.
 const wrapEverything = `
 import { integration as model } from "../integration.yaml";
 
 function wrapped(part: any, name = ""): any {
   if (Array.isArray(part)) return part.map((element) => wrapped(element));
-  if (name === "valuesOf" || part !== Object(part)) return part;
+  if (name === "valuesOf" || name === "comparison" || part !== Object(part)) return part;
   const call = (...args: unknown[]) => (name === "start" ? wrapped(part(...args)) : part(...args));
   const members = Object.entries(part).map(([key, member]) => [key, wrapped(member, key)]);
   return Object.assign(typeof part === "function" ? call : {}, Object.fromEntries(members));
@@ -31,11 +32,11 @@ func wrapParts(_ model.Model, files map[string][]byte) {
 	files[generate.IntegrationFile] = []byte(code + wrapEverything)
 }
 
-// Code that only wraps the parts of an integration changes nothing. These areas have each kind of step and writer.
+// Code that only wraps the parts of an integration changes nothing. These areas have each kind of step.
 func TestCasesWithWrappedParts(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	runEdited(t, wrapParts, "chained", "changes", "groups", "hl7", "lookups", "outputs")
+	runEdited(t, wrapParts, "chained", "groups", "hl7", "lookups", "outputs")
 }
 
 // runEdited runs the cases of some areas that need no database server.

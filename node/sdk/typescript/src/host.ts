@@ -19,6 +19,8 @@ interface Bridge {
   __signalbox_calculate?: (op: string, a: string, b: string, scale: number) => string;
   /** Passes a message of an integration as a value, or else as text, and returns the node's next one. Returns undefined if the value is not plain data. */
   __signalbox_pipeline?: (message: unknown[] | undefined, text: string) => Answer | undefined;
+  /** Calls a helper of integrations directly. Returns its result in a list, 0 if that is undefined, or undefined if it declines. */
+  __signalbox_evaluate?: (handle: number, a: unknown, b: unknown) => readonly [unknown] | 0 | undefined;
 }
 
 /** What the node passes to a script: a value that it has built, or else JSON (see `read`) or a fault. A number means that there was no memory for it. */
@@ -49,6 +51,9 @@ export const holdResult = globals.__signalbox_result;
 
 /** See `Bridge.__signalbox_pipeline`. */
 export const exchange = globals.__signalbox_pipeline!;
+/** See `Bridge.__signalbox_evaluate`. */
+export const evaluate = globals.__signalbox_evaluate!;
+delete globals.__signalbox_evaluate;
 delete globals.__signalbox_pipeline;
 delete globals.__signalbox_direct;
 delete globals.__signalbox_result;

@@ -24,7 +24,7 @@ func (m *machine) prepare(sdk []byte) error {
 		"__signalbox_host": m.operate, "__signalbox_query": m.query, "__signalbox_calculate": calculate,
 		"__signalbox_rejections": m.rejections.count, "__signalbox_take_rejection": m.rejections.take,
 		"__signalbox_unhandled_since": m.rejections.anySince, "__signalbox_last_job": m.rejections.lastJob, "__signalbox_web": web,
-		"__signalbox_pipeline": m.exchange,
+		"__signalbox_pipeline": m.exchange, "__signalbox_evaluate": m.evaluate,
 	} {
 		if err := m.vm.RegisterFunc(name, f, false); err != nil {
 			return fmt.Errorf("register host function: %w", err)

@@ -28,6 +28,31 @@ func (m *machine) exchange(message quickjs.Value, text string) quickjs.Value {
 	return m.toScript(next, found)
 }
 
+// evaluate calls a helper of integrations directly. It returns a list with the result, 0 if that is undefined, or
+// undefined if it declines.
+func (m *machine) evaluate(handle int, a, b quickjs.Value) quickjs.Value {
+	var args [2]string
+	for i, arg := range [...]quickjs.Value{a, b} {
+		if args[i] = "undefined"; arg.IsUndefined() {
+			continue
+		}
+		data, ok := m.codec.StringifyWithUndefined(arg)
+		if !ok {
+			return quickjs.UndefinedValue
+		}
+		args[i] = string(data)
+	}
+	result, ok := m.pipeline.Evaluate(handle, args[0], args[1])
+	switch {
+	case !ok:
+		return quickjs.UndefinedValue
+	case len(result) == 0:
+		return m.vm.NewInt(0)
+	}
+	list, _ := m.codec.ParseExact(result)
+	return list
+}
+
 // outsideCall is the [script.Host] of a package's top level, and of a test.
 type outsideCall struct{ env *pipeline.Environment }
 

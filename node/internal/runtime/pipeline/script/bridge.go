@@ -47,6 +47,7 @@ type job struct {
 	inbox []any
 
 	parser  value.Parser
+	scratch []byte
 	depth   int // the number of unanswered requests of the script
 	tickets int // the number of calls into the script so far
 	awaited int // the ticket of the innermost unanswered one, or 0
@@ -100,10 +101,7 @@ func (b *Bridge) Exchange(text string) []byte {
 	if b.isAbandoned {
 		return encode("throw", special{"error", object("message", errEnded.Error())})
 	}
-	if b.job == nil {
-		b.job = &job{outside: pipeline.Run{Call: &pipeline.Call{}, Meta: &pipeline.Meta{}}}
-		b.job.next, b.job.stop = iter.Pull(b.serve)
-	}
+	b.start()
 	message := arguments(value.AsList(b.job.parser.ParseValid(text)))
 	if kind := message.text(0); (kind == "return" || kind == "throw") && value.AsInt(message.at(1)) != b.job.awaited {
 		return b.unwind(message)
@@ -111,6 +109,13 @@ func (b *Bridge) Exchange(text string) []byte {
 	b.job.inbox = message
 	next, _ := b.job.next()
 	return next
+}
+
+func (b *Bridge) start() {
+	if b.job == nil {
+		b.job = &job{outside: pipeline.Run{Call: &pipeline.Call{}, Meta: &pipeline.Meta{}}}
+		b.job.next, b.job.stop = iter.Pull(b.serve)
+	}
 }
 
 // unwind handles the reply to an outer call. The script has skipped the inner ones, because it had no memory or stack left.
@@ -181,6 +186,11 @@ type callback struct{ definition, index any }
 
 // invoke calls a function of the script, and serves the requests that it sends meanwhile. run may be nil.
 func (b *Bridge) invoke(run *pipeline.Run, f callback, args ...any) (any, error) {
+	return b.await(run, "call", f, args)
+}
+
+// await sends a call in one of its forms, and returns its result.
+func (b *Bridge) await(run *pipeline.Run, form any, f callback, args []any) (any, error) {
 	j := b.job
 	outerRun, outerTicket := j.run, j.awaited
 	defer func() { j.run, j.awaited = outerRun, outerTicket }()
@@ -189,7 +199,7 @@ func (b *Bridge) invoke(run *pipeline.Run, f callback, args ...any) (any, error)
 	}
 	j.tickets++
 	j.awaited = j.tickets
-	for next := encode("call", value.Int(j.tickets), f.definition, f.index, args); j.yield(next); {
+	for next := encode(form, value.Int(j.tickets), f.definition, f.index, args); j.yield(next); {
 		switch message := arguments(j.inbox); message.text(0) {
 		case "return":
 			return message.at(2), nil

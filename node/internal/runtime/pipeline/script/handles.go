@@ -50,6 +50,7 @@ type method struct {
 	original any  // the typed function, which a part uses directly if the script passes it on unchanged
 	owner    any  // the part that it belongs to, if that has more than the script sees
 	isEdited bool // it may call more of the script than expressions
+	isPure   bool // it only computes
 }
 
 // linker converts the parts of one definition in both directions.
@@ -58,6 +59,7 @@ type linker struct {
 	definition int
 	owner      any   // of the functions that it exports
 	isEdited   bool  // it has imported a function of the script
+	isPure     bool  // the functions that it exports only compute
 	err        error // the first one of an import
 }
 
@@ -85,8 +87,10 @@ func (l *linker) exportWith(original any, signature string, members any, call fu
 	if original != nil && reflect.ValueOf(original).IsNil() {
 		return nil
 	}
-	id := l.handles.add(l.definition, &method{call: call, original: original, owner: l.owner, isEdited: l.isEdited})
-	return special{"function", object("id", id, "signature", signature, "isTemporary", l.definition == temporary, "members", members)}
+	id := l.handles.add(l.definition, &method{call: call, original: original, owner: l.owner, isEdited: l.isEdited, isPure: l.isPure})
+	return special{"function", object(
+		"id", id, "signature", signature, "isTemporary", l.definition == temporary, "isPure", l.isPure, "members", members,
+	)}
 }
 
 // builtIn returns the Go function behind a reference of the script. It is empty for the script's own.
@@ -159,7 +163,7 @@ func errorOf(_ any, err error) error { return err }
 func (l *linker) importFunc[T any](reference any, convert result[T]) pipeline.Func[T] {
 	return l.link(reference, func(f callback) pipeline.Func[T] {
 		return func(run *pipeline.Run, record any, meta *pipeline.Meta) (T, error) {
-			return convert(l.invoke(run, f, l.exportRecord(record), l.exportMeta(meta), exportCtx(run)))
+			return convert(l.invokeFor(run, ofRecord, f, subject{record, record, meta}))
 		}
 	})
 }
@@ -179,7 +183,7 @@ func (l *linker) exportFunc[T any](f pipeline.Func[T]) any {
 func (l *linker) importItemFunc[T any](reference any, convert result[T]) pipeline.ItemFunc[T] {
 	return l.link(reference, func(f callback) pipeline.ItemFunc[T] {
 		return func(run *pipeline.Run, record any, meta *pipeline.Meta, item any) (T, error) {
-			return convert(l.invoke(run, f, l.exportRecord(record), l.exportMeta(meta), exportCtx(run), l.exportItem(item)))
+			return convert(l.invokeFor(run, ofRecord, f, subject{record, item, meta}))
 		}
 	})
 }

@@ -60,6 +60,7 @@ func (b *Bridge) compute(name string, args arguments) (any, error) {
 // defineHelper builds one of the SDK's functions for values that has settings.
 func (l *linker) defineHelper(kind string, args arguments) any {
 	signature, call := "v", helper(nil)
+	l.isPure = kind != "dictionary" && kind != "hl7Patch"
 	switch kind {
 	case "functions":
 		return l.functions(value.IsTruthy(args.at(0)))

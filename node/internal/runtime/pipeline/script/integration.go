@@ -120,11 +120,7 @@ func (l *linker) compiled(args arguments) any {
 	}
 	expressions := each(args.at(1), callbackOf)
 	program, err := l.load(args.text(0), func(run *pipeline.Run, index int, record any, meta *pipeline.Meta, item any) (any, error) {
-		exported := l.exportRecord(record)
-		if value.Same(item, record) {
-			item = l.exportRecord(item)
-		}
-		return l.invoke(run, expressions[index], exported, item, l.exportMeta(meta))
+		return l.invokeFor(run, ofExpression, expressions[index], subject{record, item, meta})
 	})
 	if err != nil {
 		l.fail(misuse(err.Error()))

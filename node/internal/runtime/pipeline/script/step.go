@@ -59,7 +59,7 @@ func (l *linker) exportStep(step *pipeline.Step) any {
 func (l *linker) importTransform(run *pipeline.Run, description *value.Object) *pipeline.Transform {
 	applying := func(f callback) apply {
 		return func(record any, meta *pipeline.Meta) (any, error) {
-			return l.invoke(run, f, l.exportRecord(record), l.exportMeta(meta))
+			return l.invokeFor(run, ofRecord, f, subject{record, record, meta})
 		}
 	}
 	return &pipeline.Transform{

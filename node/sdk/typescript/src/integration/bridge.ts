@@ -5,7 +5,7 @@ import type { LookupCall } from "./internals";
 import { positioned } from "./segments";
 import { describeError, forgetErrors, reviveError } from "./thrown";
 import type { Data, Meta, RunInfo } from "./types";
-import { revive, type Revivers, send, valueRevivers } from "./wire";
+import { engine, revive, type Revivers, send, valueRevivers } from "./wire";
 
 /** The node passes at most four arguments. */
 export type Callback = (...args: Data[]) => Data;
@@ -151,14 +151,26 @@ interface NodeFunction {
   id: number;
   signature: string;
   isTemporary: boolean;
+  isPure: boolean;
   members?: object;
 }
 
-/** Converters run for each field, and QuickJS is slow with lists of arguments. */
+const { evaluate } = engine;
+
+/** Returns a helper that tries the short form first. QuickJS is slow with lists of arguments. */
+function helper(id: number, signature: string): Callback {
+  const general: Callback = (...args) => ask(["call", id, ...(signature === "*" ? args : args.slice(0, signature.length))]);
+  const isBinary = signature !== "v";
+  const short: Callback = (a, b) => {
+    const result = evaluate(id, a, isBinary ? b : undefined);
+    if (result === undefined) return general(a, b);
+    return result === 0 ? undefined : result[0];
+  };
+  if (signature === "v" || signature === "vv") return short;
+  return (...args) => (args.length === 2 ? short(args[0], args[1]) : general(...args));
+}
+
 function forwarding(id: number, signature: string, bound: Ctx | undefined): Callback {
-  if (signature === "*") return (...args) => ask(["call", id, ...args]);
-  if (signature === "v" && bound === undefined) return (a) => ask(["call", id, a]);
-  if (signature === "vv" && bound === undefined) return (a, b) => ask(["call", id, a, b]);
   return (...args) => {
     const own: Scope = { ctx: bound ?? scope.ctx };
     const request: unknown[] = ["call", id];
@@ -167,8 +179,8 @@ function forwarding(id: number, signature: string, bound: Ctx | undefined): Call
   };
 }
 
-function reviveFunction({ id, signature, isTemporary, members }: NodeFunction): Callback {
-  const forward = forwarding(id, signature, isTemporary ? scope.ctx : undefined);
+function reviveFunction({ id, signature, isTemporary, isPure, members }: NodeFunction): Callback {
+  const forward = isPure ? helper(id, signature) : forwarding(id, signature, isTemporary ? scope.ctx : undefined);
   forwarded.set(forward, id);
   // The node retains its function as long as the definition exists.
   return Object.assign(Object.defineProperty(forward, "definition", { value: scope.definition }), members);
@@ -206,18 +218,39 @@ const revivers: Revivers = {
 /** The definition 0, which the node calls for a test's context. */
 const ofContext: Callback[] = [() => describeCall(scope.ctx), (op, args) => operate(scope.ctx, op, args)];
 
-/** Runs the function that a message names, and returns the node's next message. */
-function serve(message: Data[]): Data[] {
-  const ticket: number = message[1];
+const ofExpression = 1;
 
-  try {
-    revive(message, revivers);
-    const functions = message[2] === 0 ? ofContext : definitions.get(message[2])!.deref()!.functions;
-    const args: Data[] = message[4];
-    return send(["return", ticket, functions[message[3]]!(args[0], args[1], args[2], args[3])]);
-  } catch (error) {
-    return send(["throw", ticket, describeError(error)]);
+/** Serves the calls of the node, starting with a message, and returns the one that follows them. */
+function serve(message: Data[]): Data[] {
+  const { ctx } = scope;
+  let owner = 0;
+  let functions = ofContext;
+  for (let form = message[0]; form !== "return" && form !== "throw"; form = message[0]) {
+    const ticket: number = message[1];
+    try {
+      if (message[5].length > 0) revive(message, revivers);
+      if (message[2] !== owner) {
+        functions = message[2] === 0 ? ofContext : definitions.get(message[2])!.deref()!.functions;
+        owner = message[2];
+      }
+      const f = functions[message[3]]!;
+      const args: Data[] = message[4];
+      let result: unknown;
+      if (form === "call") {
+        result = f(args[0], args[1], args[2], args[3]);
+      } else { // a short form has the line, and the record if it is new
+        const known = retained!;
+        const record: Data = args.length > 1 ? (known.record = args[1]) : known.record;
+        const meta = known.meta!;
+        meta.line = args[0];
+        result = form === ofExpression ? f(record, record, meta) : f(record, meta, ctx, record);
+      }
+      message = send(["return", ticket, result]);
+    } catch (error) {
+      message = send(["throw", ticket, describeError(error)]);
+    }
   }
+  return message;
 }
 
 /** Serves the calls that precede the result of a request, starting with a message. */
@@ -226,7 +259,7 @@ function awaitResult(message: Data[], own: Scope): Data {
   scope = own;
   depth++;
   try {
-    while (message[0] === "call") message = serve(message);
+    message = serve(message);
     revive(message, revivers);
     if (message[0] === "throw") throw message[1];
     return message[1];

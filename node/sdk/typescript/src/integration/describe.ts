@@ -37,9 +37,12 @@ export const data: Form = (value) => value;
 const returning = (result: (value: Data) => unknown): Form => (f: Callback, { definition }, owner) =>
   definition.refer(f, (a, b, c, d) => result(f.call(owner, a, b, c, d)));
 
-export const method: Form = (f: Callback, { definition }, owner) => definition.refer(f, (a, b, c, d) => f.call(owner, a, b, c, d));
+export const method: Form = (f: Callback, { definition }, owner) => definition.refer(f, f.bind(owner));
 
-export const predicate = returning(Boolean);
+/** A function without an owner. */
+export const plain: Form = (f: Callback, { definition }) => definition.refer(f);
+
+export const predicate: Form = (f: Callback, { definition }, owner) => definition.refer(f, (a, b, c) => Boolean(f.call(owner, a, b, c)));
 
 /** A function whose result is not used, and can therefore be anything. */
 const procedure = returning(() => undefined);

@@ -1,7 +1,7 @@
 // The built-in sources, steps and targets. The node implements them, and their functions forward to it.
 import type { Ctx } from "@signalbox/sdk";
 import { define } from "./bridge";
-import { data, Description, type Form, listOf, method, mirror, options as optionsWith, predicate, queueForm } from "./describe";
+import { data, Description, type Form, listOf, method, mirror, options as optionsWith, plain, predicate, queueForm } from "./describe";
 import type { ColumnNotation, DownloadOptions, LookupOptions, MessageOptions, PagesOptions, QueryOptions, Selection } from "./sourceoptions";
 import type {
   BrokerOptions, FileOptions, Hl7TargetOptions, HttpTargetOptions, MailOptions, Queue, QueueOptions, RequestTargetOptions, TableOptions,
@@ -38,7 +38,7 @@ export const filter = (test: (record: Data, meta: Meta, ctx: Ctx) => boolean): S
 
 /** Adds a field to the record, or to each element of one of its lists. */
 export const compute = (name: string, value: (record: Data, meta: Meta, ctx: Ctx, item: Data) => unknown, each?: readonly (string | 0)[]): Step =>
-  build("compute", [name, value, each], data, method);
+  build("compute", [name, value, each], data, plain);
 
 /** Adds the matching row as `field`. With `each` and `onMissing: "skip"`, one element without a match skips the record. */
 export const lookup = (field: string, options: LookupOptions): Step => build("lookup", [field, options], data, optionsWith({ params: method }));
@@ -83,4 +83,4 @@ export type Expression = (record: Data, item: Data, meta: Meta) => unknown;
 
 /** Returns the parts of a model that the node compiles. An import of integration.yaml calls it. */
 export const compiled = (description: string, expressions: readonly Expression[] = []): { integration: Integration; queues: Queue[] } =>
-  build("compiled", [description, expressions], data, listOf(method));
+  build("compiled", [description, expressions], data, listOf(plain));

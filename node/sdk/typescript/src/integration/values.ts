@@ -56,7 +56,14 @@ export const expectFields = (paths: readonly FieldPath[], format?: "hl7" | "xml"
   configured("expectFields", paths, format, attributes);
 
 /** Returns a check that rejects a record in which all the fields are empty, such as a document of another kind. */
-export const expectAnyValue = (paths: readonly FieldPath[], format?: "hl7"): ((record: Data) => void) => configured("expectAnyValue", paths, format);
+export function expectAnyValue(paths: readonly FieldPath[], format?: "hl7"): (record: Data) => void {
+  const check = configured("expectAnyValue", paths, format);
+  const first = paths[0]?.length === 1 && format === undefined ? paths[0][0]! : undefined;
+  return (record) => {
+    const value: unknown = first === undefined ? undefined : record?.[first];
+    if (typeof value !== "string" || value.trim() === "") check(record);
+  };
+}
 
 /** Omits an optional element that has no values. One that has any must have those at the required paths. */
 export const optional = <T>(element: T, label: string, ...requiredPaths: string[][]): T | undefined =>
