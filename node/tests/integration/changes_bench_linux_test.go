@@ -47,8 +47,8 @@ func (s *site) dropLarge(content string) {
 	poll := time.NewTicker(100 * time.Millisecond)
 	defer poll.Stop()
 	for range poll.C {
-		waiting, _ := filepath.Glob(filepath.Join(s.in, "*.csv"))
-		working, _ := filepath.Glob(filepath.Join(s.in, "work", "*", "*", "*.csv"))
+		waiting := testkit.Glob(s.t, s.in, "*.csv")
+		working := testkit.Glob(s.t, s.in, "work/*/*/*.csv")
 		if len(waiting)+len(working) == 0 {
 			return
 		}

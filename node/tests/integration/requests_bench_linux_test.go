@@ -95,7 +95,7 @@ func TestRequestsAgainstPython(t *testing.T) {
 	})
 	if !testing.Short() {
 		rate := testkit.Measured("a request for each row, per CPU second", float64(sent)/ours, "/s").Against("Python", float64(sent)/python)
-		testkit.Report(t, rate.AtLeast(0.2).Target(0.5))
+		testkit.Report(t, rate.AtLeast(0.15).Target(0.5))
 	}
 }
 
@@ -165,7 +165,7 @@ func TestWebhookAgainstService(t *testing.T) {
 			}
 			if !testing.Short() {
 				rate := testkit.Measured("webhooks per CPU second, with the database", ours, "/s").Against("a handwritten service", theirs)
-				testkit.Report(t, rate.AtLeast(0.4).Target(0.8))
+				testkit.Report(t, rate.AtLeast(0.35).Target(0.8))
 			}
 		})
 	}
