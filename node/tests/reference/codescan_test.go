@@ -23,7 +23,7 @@ var (
 
 // scanCodes finds error codes by the four ways in which the sources write them: a constant named
 // Code… or code…, a field named Code, the value after an HTTP error status in a call or a struct
-// literal, and the first argument of fault.New.
+// literal, and the first argument of fault.New. The code of a rejection is a cause, not an error code.
 func scanCodes(src *sources) map[string]*codeUse {
 	found := map[string]*codeUse{}
 	for _, f := range src.files {
@@ -57,6 +57,9 @@ func scanCodes(src *sources) map[string]*codeUse {
 					}
 				}
 			case *ast.CompositeLit:
+				if nameOf(n.Type) == "reject.Reason" {
+					return false
+				}
 				note(fieldOf(n, "Code"), errorStatus(fieldOf(n, "Status")))
 				afterStatus(n.Elts)
 			case *ast.CallExpr:

@@ -626,6 +626,7 @@
     - code: odb
       meaning: A node has rejoined a [rescued cluster](../operations/recovery.md) with messages or changes that need a review.
     - code: invalid_record
+      status: [422]
       meaning: An integration has rejected its input as a whole.
     - code: held_back
       status: [422]
