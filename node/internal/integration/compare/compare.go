@@ -70,7 +70,7 @@ func partsOf(files map[string][]byte) (map[string][]part, bool) {
 	parts := map[string][]part{"source": {{kind: sourceType(m.Source), settings: settingsOf(m.Source)}}}
 	unnamed := map[string]int{}
 	for _, step := range m.Steps {
-		p := namedPart(step.Name, step, "filter", "compute", "lookup", "group", "changed")
+		p := namedPart(step.Name, step, model.StepKinds...)
 		if step.Name == "" {
 			unnamed[p.kind]++
 			p.id = fmt.Sprint(p.kind, " ", unnamed[p.kind])

@@ -99,8 +99,7 @@ func settingsOf(m model.Model, changed, target int) string {
 	}
 	for i, step := range slices.Backward(m.Steps) {
 		// The step changed does not remember a record that an earlier step skips.
-		skips := step.Filter != nil || step.Lookup != nil && step.Lookup.OnMissing == "skip"
-		selects := skips && (i > changed || slices.ContainsFunc(m.Steps[i:], isGroup))
+		selects := step.MaySkip() && (i > changed || slices.ContainsFunc(m.Steps[i:], isGroup))
 		if selects || isGroup(step) || step.Name != "" && mayUse("$"+step.Name) {
 			text += textOf(step)
 		}

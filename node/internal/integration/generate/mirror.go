@@ -105,14 +105,13 @@ func (g *generator) checkExclusions(changed int) {
 	compared := g.m.Steps[changed].Changed
 	for i := changed + 1; i < len(g.m.Steps); i++ {
 		step := g.m.Steps[i]
-		filters := step.Filter != nil && !testsOnlyCompared(*step.Filter, compared)
-		skips := step.Lookup != nil && step.Lookup.OnMissing == "skip" && len(compared.Compare) > 0
-		if filters || skips {
+		hasComparedFilter := step.Filter != nil && testsOnlyCompared(*step.Filter, compared)
+		hasComparedLookup := step.Lookup != nil && len(compared.Compare) == 0
+		if step.MaySkip() && !hasComparedFilter && !hasComparedLookup {
 			g.fail(index("steps", i), "mirror_filter")
 		}
 	}
-	excludes := func(s model.Step) bool { return s.Filter != nil || s.Lookup != nil && s.Lookup.OnMissing == "skip" }
-	if at := g.firstUnreplayed(changed); at >= 0 && slices.ContainsFunc(g.m.Steps[at:], excludes) {
+	if at := g.firstUnreplayed(changed); at >= 0 && slices.ContainsFunc(g.m.Steps[at:], model.Step.MaySkip) {
 		g.warn(index("steps", at), "mirror_lookup")
 	}
 }

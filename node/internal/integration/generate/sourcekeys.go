@@ -57,9 +57,8 @@ func (g *generator) setSourceKeys(t *target, o *pipeline.Target) {
 // skips has a row there. Only a collation can then hide a collision, which needs a text column.
 func (g *generator) setChangedKey(t *target, o *pipeline.Target) {
 	at := g.changedIndex()
-	mayExclude := func(s model.Step) bool { return s.Filter != nil || s.Lookup != nil && s.Lookup.OnMissing == "skip" }
 	hasRowPerRecord := !g.grouped && t.When == nil && !t.Otherwise && t.Each == ""
-	if at < 0 || !hasRowPerRecord || slices.ContainsFunc(g.m.Steps[at:], mayExclude) {
+	if at < 0 || !hasRowPerRecord || slices.ContainsFunc(g.m.Steps[at:], model.Step.MaySkip) {
 		return
 	}
 	var positions []int

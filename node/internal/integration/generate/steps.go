@@ -5,6 +5,7 @@ import (
 	"maps"
 	"regexp"
 	"slices"
+	"strings"
 
 	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
@@ -40,7 +41,7 @@ func unfinishedStep() pipeline.Step {
 }
 
 func (g *generator) step(at string, step model.Step) deferred[pipeline.Step] {
-	if !g.oneOf(at, "filter, compute, lookup, group, changed", step.Filter != nil, step.Compute != nil, step.Lookup != nil, step.Group != nil, step.Changed != nil) {
+	if !g.oneOf(at, strings.Join(model.StepKinds, ", "), step.Filter != nil, step.Compute != nil, step.Lookup != nil, step.Group != nil, step.Changed != nil) {
 		return nil
 	}
 	g.onlyWith(at+".each", step.Each != "" && step.Compute == nil && step.Lookup == nil, "compute, lookup")
