@@ -70,11 +70,13 @@ func (s *scanner) plainText(rest string) (int, error) {
 	if n < 0 || n+1 == len(rest) {
 		return 0, nil
 	}
-	text, ok := rest[:n], true
+	text := rest[:n]
 	if !isPlain(text) {
-		if text, ok = withoutEntities(text); !ok {
+		replaced, ok := withoutEntities(text)
+		if !ok {
 			return 0, nil
 		}
+		text = replaced
 	}
 	if strings.IndexByte(text, '\r') >= 0 {
 		text = strings.ReplaceAll(strings.ReplaceAll(text, "\r\n", "\n"), "\r", "\n")

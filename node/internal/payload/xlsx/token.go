@@ -2,6 +2,7 @@ package xlsx
 
 import (
 	"encoding/xml"
+	"slices"
 	"strings"
 	"unicode/utf8"
 )
@@ -77,7 +78,7 @@ func (s *plainScanner) cutAttributes(text string) (list []xml.Attr, rest string)
 		list, text = append(list, xml.Attr{Name: name, Value: after[:length]}), after[length+1:]
 	}
 	s.attributes = list[len(list):]
-	return list[:len(list):len(list)], text
+	return slices.Clip(list), text
 }
 
 // plainLength returns the length of the plain text before a byte, or -1.

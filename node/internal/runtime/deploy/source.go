@@ -36,7 +36,7 @@ type Source struct {
 	Name  string
 	Files map[string][]byte
 	// Direct, if set, is served instead of the files. It is for a source that is never stored, such as that of a preview.
-	Direct []engine.DirectService
+	Direct []engine.DirectService `json:"-"`
 
 	stored bool // it comes from the ODB: what was taken once is taken as it is
 	quiet  bool // see [engine.Source.Quiet]

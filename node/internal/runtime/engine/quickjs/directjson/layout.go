@@ -24,7 +24,6 @@ const (
 	integerAtom  = 1 << 31 // an atom with this bit is an array index
 	flagBits     = 26      // shift of the flags in a shape property's first word
 	fastArrayBit = 0x10    // of an object's first flag byte
-	debugBit     = 0x04    // of the second flag byte of a function's bytecode
 
 	nativeOffset = unsafe.Offsetof(lib.TJSObject{}.Fu) + unsafe.Sizeof(uintptr(0)) // of a native function's code, after its realm
 )
@@ -38,19 +37,6 @@ func tagged(tag int64, bits uint64) value {
 func address(v value) uintptr { return uintptr(v.Fu.Fuint641) }
 
 func failed(v value) bool { return v.Ftag == lib.EJS_TAG_EXCEPTION }
-
-func undefined() value { return tagged(lib.EJS_TAG_UNDEFINED, 0) }
-
-func boolean(b bool) value {
-	if b {
-		return tagged(lib.EJS_TAG_BOOL, 1)
-	}
-	return tagged(lib.EJS_TAG_BOOL, 0)
-}
-
-func hasClass(v value, class uint16) bool {
-	return v.Ftag == lib.EJS_TAG_OBJECT && at[lib.TJSObject](address(v)).Fclass_id == class
-}
 
 // number returns f in the representation that the engine would choose.
 func number(f float64) value {
@@ -71,48 +57,6 @@ func retained(v value) value {
 		*references(address(v))++
 	}
 	return v
-}
-
-// functionData returns the record of a native function with data, and the address of its data.
-func functionData(f value) (*lib.TJSCFunctionDataRecord, uintptr) {
-	record := at[lib.TJSObject](address(f)).Fu.Fopaque
-	return at[lib.TJSCFunctionDataRecord](record), record + unsafe.Sizeof(lib.TJSCFunctionDataRecord{})
-}
-
-// closure is the variant of an object's union for a function of the script.
-type closure struct {
-	bytecode uintptr
-	captured uintptr
-}
-
-// closureOf returns nil for other values.
-func closureOf(f value) *closure {
-	if !hasClass(f, lib.EJS_CLASS_BYTECODE_FUNCTION) {
-		return nil
-	}
-	return (*closure)(unsafe.Pointer(&at[lib.TJSObject](address(f)).Fu))
-}
-
-// source returns the function's text; nil if the engine has not retained it.
-func (c *closure) source() []byte {
-	code := at[lib.TJSFunctionBytecode](c.bytecode)
-	if code.F__ccgo18&debugBit == 0 {
-		return nil
-	}
-	return unsafe.Slice(at[byte](code.Fdebug.Fsource), code.Fdebug.Fsource_len)
-}
-
-// variable returns the current value of a variable that the function uses from outside.
-func (c *closure) variable(name lib.TJSAtom) (value, bool) {
-	code := at[lib.TJSFunctionBytecode](c.bytecode)
-	captured := unsafe.Slice(at[uintptr](c.captured), code.Fclosure_var_count)
-	for i, v := range unsafe.Slice(at[lib.TJSClosureVar](code.Fclosure_var), code.Fclosure_var_count) {
-		if v.Fvar_name == name {
-			current := *at[value](at[lib.TJSVarRef](captured[i]).Fpvalue)
-			return current, current.Ftag != lib.EJS_TAG_UNINITIALIZED
-		}
-	}
-	return value{}, false
 }
 
 // elements is the array variant of an object's union.
