@@ -628,6 +628,9 @@
     - code: invalid_record
       status: [422]
       meaning: An integration has rejected its input as a whole.
+    - code: removal_failed
+      status: [409]
+      meaning: A foreign key or trigger protects a row that a [mirror](../guides/mirror.md) would remove, so no row was removed.
     - code: held_back
       status: [422]
       meaning: A retry or resend has held back [outdated records](records.md#outdated-records), or a request whose [identical copy](records.md#retries-by-the-sender) has or may have been delivered. Discard the message, or resend it with `--overwrite-newer`.
