@@ -169,7 +169,9 @@ func needsQuotes(field string, comma rune) bool {
 		return true
 	}
 	for i := range len(field) {
-		if b := field[i]; b <= '"' && (b == '"' || b == '\r' || b == '\n') || rune(b) == comma && b < utf8.RuneSelf {
+		b := field[i]
+		isSpecial := b <= '"' && (b == '"' || b == '\r' || b == '\n')
+		if isSpecial || rune(b) == comma && b < utf8.RuneSelf {
 			return true
 		}
 	}

@@ -56,7 +56,8 @@ func (db *DB) PutDeadLetters(ctx context.Context, all []odb.DeadLetter, limit od
 				return err
 			}
 			size := int64(len(letter.Body))
-			if allBytes += size; !replaced {
+			allBytes += size
+			if !replaced {
 				added, addedBytes = added+1, addedBytes+size
 			}
 		}

@@ -72,7 +72,8 @@ func (r Row) HasTotalLabel() bool {
 func mayHaveTotalWord(text string) bool {
 	letters := 0
 	for i := range len(text) {
-		if letters++; (text[i]|0x20)-'a' > 'z'-'a' {
+		letters++
+		if (text[i]|0x20)-'a' > 'z'-'a' {
 			letters = 0
 		}
 		if letters == len("sum") || text[i] > unicode.MaxASCII {

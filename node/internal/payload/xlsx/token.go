@@ -50,7 +50,8 @@ func (s *plainScanner) scan(text string) (t token, length int) {
 	if t.Name, rest = cutName(rest); t.Name.Local == "" {
 		return t, 0
 	}
-	if t.kind = endTag; !isEnd {
+	t.kind = endTag
+	if !isEnd {
 		t.kind = startTag
 		t.Attr, rest = s.cutAttributes(rest)
 		rest = strings.TrimPrefix(rest, "/")

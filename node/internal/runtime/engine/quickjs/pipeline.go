@@ -33,7 +33,8 @@ func (m *machine) exchange(message quickjs.Value, text string) quickjs.Value {
 func (m *machine) evaluate(handle int, a, b quickjs.Value) quickjs.Value {
 	var args [2]string
 	for i, arg := range [...]quickjs.Value{a, b} {
-		if args[i] = "undefined"; arg.IsUndefined() {
+		args[i] = "undefined"
+		if arg.IsUndefined() {
 			continue
 		}
 		data, ok := m.codec.StringifyWithUndefined(arg)

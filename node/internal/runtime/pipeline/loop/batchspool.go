@@ -96,7 +96,8 @@ func (s *batchSpool) Drain() iter.Seq2[deferred, error] {
 	return func(yield func(deferred, error) bool) {
 		s.encoder = packed.Encoder{}
 		if first := s.first; first != nil {
-			if s.first = nil; !yield(*first, nil) {
+			s.first = nil
+			if !yield(*first, nil) {
 				return
 			}
 		}

@@ -128,7 +128,8 @@ func (b *body) peek() (records.Record, error) {
 func (b *body) Next() (records.Record, error) {
 	if b.skipLast == 0 && len(b.held) == 0 && b.err == nil {
 		record, err := b.Document.Next()
-		if b.err = err; err == nil {
+		b.err = err
+		if err == nil {
 			b.last = record
 		}
 		return record, err
