@@ -17,6 +17,7 @@ func awaitGeneratedCode(t *testing.T, n *nodetest.Node, want bool, names ...stri
 	for _, name := range names {
 		testkit.Succeeds(t, func() error {
 			source, err := n.API.Call(t.Context(), serviceapi.ShowSource, serviceapi.ShowSourceInput{Name: name + ".run"})
+			delete(source.Generated, ".signalbox/integration.ts") // never stored; a package with a script needs it
 			if got := len(source.Generated) > 0; err == nil && got != want {
 				return fmt.Errorf("%s runs other code than its stored one: %t, want %t", name, got, want)
 			}

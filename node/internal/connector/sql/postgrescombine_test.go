@@ -19,7 +19,10 @@ func TestUnnestText(t *testing.T) {
 		{"UPDATE", `UPDATE t SET a = :a WHERE b = :b`, ""},
 	} {
 		got := ""
-		if parts, ok := splitWrite(tc.text, postgresDialect(true).lexis); ok {
+		var write tableWrite
+		write.keyword = tc.keyword
+		accepted := new(postgresCombiner).accepts(&write)
+		if parts, ok := splitWrite(tc.text, postgresDialect(true).lexis); ok && accepted {
 			got = unnestText(tc.keyword, parts, []postgresArray{{}, {cast: "::s._t"}})
 		}
 		if got != tc.want {

@@ -5,13 +5,15 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/integration/effective"
+	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
 )
 
 // The packages' own tests pass on the engine that runs their services.
 func TestPackagesTests(t *testing.T) {
 	t.Parallel()
-	engine, err := quickjs.New(quickjs.Config{Log: slog.New(slog.DiscardHandler)})
+	engine, err := quickjs.New(quickjs.Config{Log: slog.New(slog.DiscardHandler), Models: generate.Load})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -19,6 +21,7 @@ func TestPackagesTests(t *testing.T) {
 	for _, src := range sources(t) {
 		t.Run(src.Name, func(t *testing.T) {
 			t.Parallel()
+			src.Files = effective.Code(src.Files).Over(src.Files)
 			report, err := engine.Test(t.Context(), src, quickjs.TestOptions{Timeout: testkit.Patience})
 			if err != nil {
 				t.Fatal(err)
