@@ -186,22 +186,19 @@ func medianRates(a, b func() loadRates) (ofA, ofB loadRates) {
 func TestStockAgainstPython(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	for _, c := range []struct {
-		driver        string
-		target, bound float64
-	}{{"postgres", 1.5, 1}, {"mysql", 1, 0.7}, {"sqlite", 1, 0.5}} {
+		driver                   string
+		target, cpuTarget, bound float64
+	}{{"postgres", 2, 1.3, 1}, {"mysql", 1, 1.2, 0.7}, {"sqlite", 1, 1.2, 0.5}} {
 		t.Run(c.driver, func(t *testing.T) {
 			b := newStockBench(t, c.driver, kittest.Binary(t), kittest.Binary(t))
 			python, ours := medianRates(b.loadWithPython, func() loadRates { return b.loadWithNode("Signalbox") })
 			cpu := testkit.Measured("per CPU second, with the database", ours.cpu, "rows/s").Against("Python", python.cpu)
-			if c.driver == "postgres" {
-				cpu = cpu.AtLeast(0.8).Target(1.1)
-			}
 			peak := b.peakMegabytes()
 			if testing.Short() {
 				return
 			}
 			testkit.Report(t, testkit.Measured("upsert of 300,000 rows", ours.elapsed, "rows/s").Against("Python", python.elapsed).AtLeast(c.bound).Target(c.target))
-			testkit.Report(t, cpu)
+			testkit.Report(t, cpu.AtLeast(c.bound).Target(c.cpuTarget))
 			testkit.Report(t, testkit.Measured("peak RSS", peak, "MB").Under(250).Target(200))
 		})
 	}
