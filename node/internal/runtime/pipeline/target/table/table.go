@@ -27,8 +27,9 @@ type runState struct {
 	mayRepeatKeys bool
 
 	// Only Write uses these, and reads them from the catalog when it first needs them.
-	reach     pipeline.EngineReach
-	omissions *omissions
+	reach        pipeline.EngineReach
+	omissions    *omissions
+	generatesIDs *bool
 }
 
 // New returns the writer of a table. Its rows have every column, with null for NULL; see also [Column].

@@ -112,11 +112,15 @@ func (t *target) writeRows(tx pipeline.Executor, rows []any) error {
 
 func (t *target) planOfRows(tx pipeline.Executor, rows []any) (plan, error) {
 	omitted := omittedIn(rows, t.omissible)
-	switch {
-	case len(omitted) == 0:
+	if len(omitted) == 0 {
 		return plan{write: func() error { return t.complete.write(tx, rows) }}, nil
+	}
+	key, err := t.groupingKey(tx, rows)
+	switch {
+	case err != nil:
+		return plan{}, err
 	case len(rows) < minCoalescedRows:
-		return t.planOfOmitting(tx, rows, omitted, omissions{}), nil
+		return t.planOfOmitting(tx, rows, key, omitted, omissions{}), nil
 	case t.omissions == nil:
 		found, err := t.readOmissions(tx)
 		if err != nil {
@@ -124,21 +128,21 @@ func (t *target) planOfRows(tx pipeline.Executor, rows []any) (plan, error) {
 		}
 		t.omissions = &found
 	}
-	return t.planOfOmitting(tx, rows, omitted, *t.omissions), nil
+	return t.planOfOmitting(tx, rows, key, omitted, *t.omissions), nil
 }
 
 // planOfOmitting writes rows that omit columns, with one statement for each combination of those that COALESCE cannot
 // handle.
-func (t *target) planOfOmitting(tx pipeline.Executor, rows []any, omitted []Column, o omissions) plan {
+func (t *target) planOfOmitting(tx pipeline.Executor, rows []any, key []string, omitted []Column, o omissions) plan {
 	// NULL cannot stand for both states.
 	o.coalesced = where(omitted, func(c Column) bool {
 		return lists(o.coalesced, c) && (!c.Optional || !hasValue(rows, c.Name, value.Null))
 	})
 	if t.Driver == "mysql" && t.upserts() {
-		o.coalesced = t.worthCoalescing(rows, omitted, o)
+		o.coalesced = worthCoalescing(rows, key, omitted, o)
 	}
 	others := where(omitted, func(c Column) bool { return !lists(o.coalesced, c) })
-	groups, isReordered := groupByEmpty(rows, others, t.Key)
+	groups, isReordered := groupByEmpty(rows, others, key)
 	columns := t.Columns
 	if len(o.fallbacks) > 0 { // a fallback uses the key, and the node expects the parameters in the order of the columns
 		columns = slices.Concat(t.complete.key, t.complete.others)
@@ -160,12 +164,12 @@ func (t *target) planOfOmitting(tx pipeline.Executor, rows []any, omitted []Colu
 
 // worthCoalescing is for an upsert in MySQL, where a fallback costs a round trip for each row. It omits the columns that
 // have one, unless their combinations would divide the rows into many statements.
-func (t *target) worthCoalescing(rows []any, omitted []Column, o omissions) []Column {
+func worthCoalescing(rows []any, key []string, omitted []Column, o omissions) []Column {
 	plain := where(o.coalesced, func(c Column) bool { return o.fallbacks[c.Name] == nil })
 	if len(plain) == len(o.coalesced) {
 		return plain
 	}
-	groups, _ := groupByEmpty(rows, where(omitted, func(c Column) bool { return !lists(plain, c) }), t.Key)
+	groups, _ := groupByEmpty(rows, where(omitted, func(c Column) bool { return !lists(plain, c) }), key)
 	if len(groups)*minRowsPerGroup <= len(rows) {
 		return plain
 	}
