@@ -70,7 +70,8 @@ func partsOf(files map[string][]byte) (map[string][]part, bool) {
 	parts := map[string][]part{"source": {{kind: sourceType(m.Source), settings: settingsOf(m.Source)}}}
 	unnamed := map[string]int{}
 	for _, step := range m.Steps {
-		p := namedPart(step.Name, step, model.StepKinds...)
+		kinds, _ := step.Kinds()
+		p := namedPart(step.Name, step, kinds...)
 		if step.Name == "" {
 			unnamed[p.kind]++
 			p.id = fmt.Sprint(p.kind, " ", unnamed[p.kind])

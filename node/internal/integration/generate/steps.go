@@ -41,7 +41,8 @@ func unfinishedStep() pipeline.Step {
 }
 
 func (g *generator) step(at string, step model.Step) deferred[pipeline.Step] {
-	if !g.oneOf(at, strings.Join(model.StepKinds, ", "), step.Filter != nil, step.Compute != nil, step.Lookup != nil, step.Group != nil, step.Changed != nil) {
+	kinds, isSet := step.Kinds()
+	if !g.oneOf(at, strings.Join(kinds, ", "), isSet...) {
 		return nil
 	}
 	g.onlyWith(at+".each", step.Each != "" && step.Compute == nil && step.Lookup == nil, "compute, lookup")
@@ -50,25 +51,22 @@ func (g *generator) step(at string, step model.Step) deferred[pipeline.Step] {
 	if each != nil {
 		s = s.enter(each)
 	}
+	c := stepCompiler{g: g, scope: s, at: at, kind: kinds[slices.Index(isSet, true)], name: step.Name, each: each}
 	switch {
+	case step.Filter != nil:
+		return ready(filter.Compile(c, *step.Filter))
+	case step.Compute != nil:
+		return ready(compute.Compile(c, *step.Compute))
 	case step.Group != nil:
 		return g.group(at+".group", *step.Group)
 	case step.Changed != nil:
 		return g.changed(at+".changed", step.Changed)
-	case step.Filter != nil:
-		test := g.condition(s, at+".filter", *step.Filter)
-		test = test.After(g.shapeCheck(s)...)
-		return func() pipeline.Step { return filter.New(filter.Options{Test: expr.Func[bool](test)}) }
-	case step.Lookup != nil:
-		return g.lookup(s, at, step, each)
 	}
-	s.mark = sourceMark // a later step or target may read the result as a number
-	o := g.value(s, at+".compute", *step.Compute, "")
-	options := compute.Options{Name: "$" + step.Name, Value: expr.ItemFunc[any](g.withStepCheck(s, o.code)), Each: g.stepList(each)}
-	o.constant = ""
-	g.declare(g.newField(at+".name", each, step.Name), origin{operand: o, added: true, optional: true})
-	return func() pipeline.Step { return compute.New(options) }
+	return g.lookup(s, at, step, each)
 }
+
+// ready returns a step that does not depend on what later parts read.
+func ready(s pipeline.Step) deferred[pipeline.Step] { return func() pipeline.Step { return s } }
 
 // withStepCheck adds the check for the fields that a step reads. For the elements of a list, it runs once per record.
 func (g *generator) withStepCheck(s scope, result expr.Expr) expr.Expr {

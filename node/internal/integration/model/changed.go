@@ -3,8 +3,8 @@ package model
 // Changed passes the records that are new, or that differ from the last delivered one with their key. A model has at
 // most one.
 type Changed struct {
-	Key     []string `json:"key,omitempty"`     // paths; without any, a record is compared with the previous one
-	Compare []string `json:"compare,omitempty"` // paths; default: all fields
+	Key     []string `json:"key,omitempty" holds:"path"`     // paths; without any, a record is compared with the previous one
+	Compare []string `json:"compare,omitempty" holds:"path"` // paths; default: all fields
 
 	ForgetAfter string `json:"forget_after,omitempty"` // a duration since the last change of a key; default: never
 }

@@ -101,8 +101,8 @@ type Paging struct {
 
 // Step has one of Filter, Compute, Lookup, Group and Changed.
 type Step struct {
-	Name    string     `json:"name,omitempty"` // Compute and Lookup add the field $NAME
-	Each    string     `json:"each,omitempty"` // they add it to each element of this list instead of the record
+	Name    string     `json:"name,omitempty"`              // Compute and Lookup add the field $NAME
+	Each    string     `json:"each,omitempty" holds:"path"` // they add it to each element of this list instead of the record
 	Filter  *Condition `json:"filter,omitempty"`
 	Compute *Value     `json:"compute,omitempty"`
 	Lookup  *Lookup    `json:"lookup,omitempty"`
@@ -132,7 +132,7 @@ type LookupTable struct {
 // Group combines the records of a run that have equal values. The result has the fields in which they agree, the
 // list $rows, and $NAME for each total. A model has at most one.
 type Group struct {
-	By     []string `json:"by"` // without any, all records form one group; a preview accepts null, but not an empty list
+	By     []string `json:"by" holds:"path"` // without any, all records form one group; a preview accepts null, but not an empty list
 	Totals []Total  `json:"totals,omitempty"`
 }
 
@@ -140,5 +140,5 @@ type Group struct {
 type Total struct {
 	Name string `json:"name"`
 	Op   string `json:"op"` // sum, count, min, max, or first for the first value that is not empty
-	From string `json:"from,omitempty"`
+	From string `json:"from,omitempty" holds:"path"`
 }

@@ -2,6 +2,7 @@ package propose_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -209,6 +210,19 @@ func TestRewrite(t *testing.T) {
 	expect(t, "rename", state(propose.Rename(&m, "line[].sku", "item[].sku")), "[true "+common+" item[] id=id sku=item[].sku]")
 	expect(t, "field outside", state(propose.Rebase(&m, "orders.order[].item[]")), "[false "+common+" item[] id=id sku=item[].sku]")
 	expect(t, "unknown element", propose.Repeat(&m, "x") != nil, "true")
+}
+
+func TestRenameInSteps(t *testing.T) {
+	const steps = `[{"name":"OLD","each":"OLD.list[]","compute":{"template":"{OLD.a}"}},` +
+		`{"lookup":{"query":{"connection":"OLD","sql":"","params":{"p":{"from":"OLD.a"}}},"fields":[{"path":"OLD.b"}]}},` +
+		`{"group":{"by":["OLD.a"],"totals":[{"name":"OLD","op":"sum","from":"OLD.c"}]}},{"changed":{"key":["OLD.a"],"compare":["OLD.c"]}}]`
+	var m model.Model
+	if err := errors.Join(json.Unmarshal([]byte(steps), &m.Steps), propose.Rename(&m, "OLD", "new")); err != nil {
+		t.Fatal(err)
+	}
+	got, err := json.Marshal(m.Steps)
+	want := strings.NewReplacer("OLD.b", "OLD.b", "OLD.", "new.").Replace(steps) // OLD.b is a field of the lookup's row
+	expect(t, "steps", []any{string(got), err}, "["+want+" <nil>]")
 }
 
 func TestNumbersInStrings(t *testing.T) {

@@ -3,6 +3,7 @@ package propose
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"regexp"
 	"slices"
 	"strings"
@@ -229,36 +230,42 @@ func (r rewriter) uses(m *model.Model) {
 	for name, path := range m.Keys {
 		m.Keys[name] = r.path(path)
 	}
-	for i := range m.Steps {
-		r.step(&m.Steps[i])
-	}
+	r.settings(reflect.ValueOf(&m.Steps).Elem(), false)
 	for i := range m.Targets {
 		r.target(&m.Targets[i])
 	}
 }
 
-func (r rewriter) step(s *model.Step) {
-	s.Each = r.path(s.Each)
-	r.condition(s.Filter)
-	r.value(s.Compute)
-	if s.Changed != nil {
-		replaceAll(s.Changed.Key, r.path)
-		replaceAll(s.Changed.Compare, r.path)
-	}
-	if s.Group != nil {
-		replaceAll(s.Group.By, r.path)
-		for i, total := range s.Group.Totals {
-			s.Group.Totals[i].From = r.path(total.From)
+// settings rewrites the values and conditions in a step's settings, and their fields with the tag holds:"path".
+func (r rewriter) settings(v reflect.Value, holdsPath bool) {
+	switch setting := v.Addr().Interface().(type) {
+	case *model.Value:
+		r.value(setting)
+	case *model.Condition:
+		r.condition(setting)
+	case *map[string]model.Value:
+		r.values(*setting)
+	case *string:
+		if holdsPath {
+			*setting = r.path(*setting)
 		}
+	default:
+		r.members(v, holdsPath)
 	}
-	switch l := s.Lookup; {
-	case l == nil:
-	case l.Table != nil:
-		r.values(l.Table.Match)
-	case l.Query != nil:
-		r.values(l.Query.Params)
-	case l.Request != nil:
-		r.values(l.Request.Params)
+}
+
+func (r rewriter) members(v reflect.Value, holdsPath bool) {
+	switch {
+	case v.Kind() == reflect.Pointer && !v.IsNil():
+		r.settings(v.Elem(), holdsPath)
+	case v.Kind() == reflect.Slice:
+		for _, element := range v.Seq2() {
+			r.settings(element, holdsPath)
+		}
+	case v.Kind() == reflect.Struct:
+		for field, member := range v.Fields() {
+			r.settings(member, field.Tag.Get("holds") == "path")
+		}
 	}
 }
 

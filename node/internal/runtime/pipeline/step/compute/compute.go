@@ -2,16 +2,17 @@
 package compute
 
 import (
+	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/field"
+	"signalbox.internal/node/internal/runtime/pipeline/step"
 )
 
 // Options are the settings of the step.
-type Options struct {
-	Name  string                 `json:"name"` // of the field, such as $total
-	Value pipeline.ItemFunc[any] `json:"-"`
-	Each  pipeline.Path          `json:"each"` // the list whose elements get the field; see [field.AddField]
-}
+type Options = step.Added
+
+// Compile returns the step for its settings in integration.yaml.
+func Compile(c step.Compiler, settings model.Value) pipeline.Step { return New(c.Add("", settings)) }
 
 // New returns the step.
 func New(options Options) pipeline.Step {
