@@ -25,8 +25,8 @@ func TestExpressionsAreCalledByIndex(t *testing.T) {
 	r := validResult(t, `source: {channel: {}}
 steps: [{filter: {expression: "'unused'"}}]
 targets: [{name: t, each: 'l[]', publish: {broker: topic, topic: t}, fields: [{to: a, value: {expression: item.a}}]}]`)
-	program, err := Load(r.Description, func(_ *pipeline.Run, index int, record any, _ *pipeline.Meta, item any) (any, error) {
-		return fmt.Sprint(index, " ", value.Get(record, "id"), " ", item), nil
+	program, err := Load(r.Description, func(_ *pipeline.Run, e pipeline.Expression, record any, _ *pipeline.Meta, item any) (any, error) {
+		return fmt.Sprint(e.Index, " ", value.Get(record, "id"), " ", item), nil
 	})
 	if err != nil || r.Expressions != 2 || strings.Index(r.Module, "      'unused'") > strings.Index(r.Module, "      item.a") {
 		t.Fatalf("got %v, and %d expressions in\n%s", err, r.Expressions, r.Module)

@@ -307,7 +307,7 @@ func (g *generator) scriptCall(s scope, called script) expr.Expr {
 		record, item = expr.Record, s.item()
 	}
 	return expr.WithMeta(index("evaluate", i), func(run *pipeline.Run, record any, meta *pipeline.Meta, item any) (any, error) {
-		return evaluate(run, i, record, meta, item)
+		return evaluate(run, pipeline.Expression{Index: i, At: called.at}, record, meta, item)
 	}, record, item)
 }
 

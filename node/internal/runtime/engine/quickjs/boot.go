@@ -13,6 +13,7 @@ type program struct {
 	code []byte // bytecode of the package
 
 	isolated bool // the node supplies the time and random numbers
+	hasModel bool // its code can run the expressions of an integration.yaml
 }
 
 // prepare sets a new machine's limits and loads the SDK. It runs as a job.

@@ -33,7 +33,7 @@ type Config struct {
 	IdleVMs      int           // machines that a package keeps although nobody uses them; 0 means 1
 	IdleAfter    time.Duration // when the others are closed; 0 means a minute
 	RecycleAfter int           // calls after which a machine is replaced; 0 means 10,000
-	LoadTimeout  time.Duration // longest time that the top level of a package may run; 0 means 30s
+	LoadTimeout  time.Duration // longest time that the top level of a package, or one expression of a model, may run; 0 means 30s
 	StuckAfter   time.Duration // from the deadline until a script that cannot be interrupted is left behind; 0 means 2s
 
 	// Models compiles the integration.yaml that a package imports. Without it, such a package cannot be loaded.

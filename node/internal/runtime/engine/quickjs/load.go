@@ -68,7 +68,7 @@ func (e *Engine) build(ctx context.Context, src Source) (*module, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.program = program{sdk: serviceSDK.code, code: code}
+	m.program = program{sdk: serviceSDK.code, code: code, hasModel: src.Files[engine.ModelModule] != nil}
 	m.services, err = m.declare(declared)
 	if err != nil {
 		return nil, err

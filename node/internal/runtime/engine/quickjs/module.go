@@ -100,8 +100,11 @@ func (s *deployed) Handle(ctx context.Context, c *service.Call) ([]byte, error) 
 	if err != nil {
 		return nil, err
 	}
+	if s.module.program.hasModel {
+		defer t.limitExpressions()()
+	}
 	var answer string
-	err = m.do(ctx, func() (err error) {
+	err = m.do(t.ctx, func() (err error) {
 		answer, err = t.run(m)
 		return err
 	})
@@ -118,7 +121,7 @@ func (s *deployed) Handle(ctx context.Context, c *service.Call) ([]byte, error) 
 	}()
 	out, failure := t.outcome(answer, err)
 	m.served++
-	if !t.spoilt && ctx.Err() == nil && m.served < s.module.engine.cfg.RecycleAfter {
+	if !t.spoilt && t.ctx.Err() == nil && m.served < s.module.engine.cfg.RecycleAfter {
 		kept = true
 		s.module.pool.put(m)
 	}

@@ -68,6 +68,12 @@ func (outsideCall) Fault(err error) string { return encodeFault(err) }
 // Pause implements [script.Host].
 func (outsideCall) Pause() func() { return func() {} }
 
+// BeginExpression implements [script.Host]. A test has a short timeout of its own.
+func (outsideCall) BeginExpression(string, int) {}
+
+// EndExpression implements [script.Host].
+func (outsideCall) EndExpression() {}
+
 // Environment implements [script.Host].
 func (t *task) Environment() pipeline.Environment { return pipeline.EnvironmentOf(t.ctx, t.call) }
 

@@ -32,6 +32,8 @@ type task struct {
 	ticket    *ticket
 	machine   *machine    // set by run
 	abandoned atomic.Bool // the caller has gone: nothing may touch call
+
+	expression *expressionLimit // nil if the package has no model
 }
 
 // maxCauses bounds the causes kept for the log of one call.
@@ -139,6 +141,9 @@ func (t *task) remember(err error) error {
 
 // ended is the error of a call whose context has ended.
 func (t *task) ended() *service.Error {
+	if endless := t.expression.err(); endless != nil {
+		return endless
+	}
 	e := *service.AsError(t.ctx.Err())
 	return &e
 }

@@ -302,7 +302,7 @@ func (l *Ledger) release(ctx context.Context, a *attempt) {
 	case a.ended:
 	case a.control.Stopped(), service.AsError(cause).Fault().Code == service.CodeCanceled:
 		l.publish(a, integrationapi.RunInterrupted, "")
-	case failure != nil && failure.Code == service.CodeMemory: // the script had no memory left to report that
+	case failure != nil && (failure.Code == service.CodeMemory || failure.Code == service.CodeInvalid): // the script could not report it
 		l.publish(a, integrationapi.RunFailed, failure.Message)
 	default:
 		l.publish(a, integrationapi.RunFailed, "the call ended before the run; signalbox trace "+a.origin.CID+" shows why")

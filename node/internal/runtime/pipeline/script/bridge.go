@@ -21,6 +21,10 @@ type Host interface {
 	Fault(err error) string
 	// Pause reports that the script waits for a run, until resume is called.
 	Pause() (resume func())
+	// BeginExpression ends the call unless EndExpression follows in time. line is that of the record, or 0.
+	BeginExpression(at string, line int)
+	// EndExpression reports that the expression has returned.
+	EndExpression()
 }
 
 // errEnded is the result of a script's function that can no longer return.

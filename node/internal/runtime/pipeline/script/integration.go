@@ -119,8 +119,10 @@ func (l *linker) compiled(args arguments) any {
 		return nil
 	}
 	expressions := each(args.at(1), callbackOf)
-	program, err := l.load(args.text(0), func(run *pipeline.Run, index int, record any, meta *pipeline.Meta, item any) (any, error) {
-		return l.invokeFor(run, ofExpression, expressions[index], subject{record, item, meta})
+	program, err := l.load(args.text(0), func(run *pipeline.Run, e pipeline.Expression, record any, meta *pipeline.Meta, item any) (any, error) {
+		l.host.BeginExpression(e.At, meta.Line)
+		defer l.host.EndExpression()
+		return l.invokeFor(run, ofExpression, expressions[e.Index], subject{record, item, meta})
 	})
 	if err != nil {
 		l.fail(misuse(err.Error()))
