@@ -20,8 +20,5 @@ export {
   optionalOrNull, pendingValue, portablePath, requiredNamePart, rowsByKey, stateAt, stepState, text, valuesAt, withoutResponses, xmlText,
 } from "./src/integration/values";
 
-/** The value for `Integration.sdkLevel`. An earlier SDK lacks it, so it rejects the package instead of ignoring settings. */
-export const sdkLevel3 = 3;
-
-/** The value in code that release 1.0 generated. */
+/** The value for `Integration.sdkLevel` in code that release 1.0 generated. */
 export const sdkLevel2 = 2;

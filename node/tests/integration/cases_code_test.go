@@ -14,8 +14,6 @@ import (
 // wrapEverything replaces each function of an integration with one that calls it. It omits valuesOf, which
 // identifies a mirror, and the comparison of the step changed, whose number of parameters is a setting.
 const wrapEverything = `
-import { integration as model } from "../integration.yaml";
-
 function wrapped(part: any, name = ""): any {
   if (Array.isArray(part)) return part.map((element) => wrapped(element));
   if (name === "valuesOf" || name === "comparison" || part !== Object(part)) return part;
@@ -28,7 +26,7 @@ export const integration = wrapped(model);
 `
 
 func wrapParts(_ model.Model, files map[string][]byte) {
-	code := strings.NewReplacer("export { integration, ", "export { ", "export { integration }", "export {}").Replace(string(files[generate.IntegrationFile]))
+	code := strings.Replace(string(files[generate.IntegrationFile]), "export const integration = model;", "", 1)
 	files[generate.IntegrationFile] = []byte(code + wrapEverything)
 }
 

@@ -174,12 +174,15 @@ func TestOrderAfterUpgrade(t *testing.T) {
 		p := nodetest.Up(t, binary, dir)
 		return p, siteOf(t, &nodetest.Node{T: t, API: p.API, Info: node.Info{Dir: dir, Control: p.Control, CA: p.CA, Token: p.Token}})
 	}
-	process, s := up(testkit.BinaryOf(t, groupedRelease))
+	released := testkit.BinaryOf(t, groupedRelease)
+	process, s := up(released)
 	db, api := s.useDatabase("sqlite"), s.useOrderAPI(map[string]int{"2": http.StatusServiceUnavailable})
 	s.exec(db, "CREATE TABLE orders (id integer PRIMARY KEY, item text, done integer DEFAULT 0)", "INSERT INTO orders (id) VALUES (1), (2), (5)")
 	deploy := func(name, rows, retries string, targets ...string) {
 		list := strings.ReplaceAll(strings.Join(targets, ", "), "DRIVER", db.driver)
-		s.deploy("export", "name: export", "name: "+name, "retries: 0", retries, "done = 0", "done = 0 AND "+rows, "targets: []", "targets: ["+list+"]")
+		changes := strings.NewReplacer("name: export", "name: "+name, "retries: 0", retries, "done = 0", "done = 0 AND "+rows, "targets: []", "targets: ["+list+"]")
+		s.name = name
+		s.deployWith(released, changes.Replace(s.read("testdata", "export.yaml")))
 	}
 	deploy("intact", "id < 5", "retries: 0", toAPI, toMark)
 	s.failJob("503")

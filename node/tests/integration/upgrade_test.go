@@ -14,6 +14,15 @@ import (
 	"signalbox.internal/node/wire/serviceapi"
 )
 
+func TestPreviousReleaseRejectsGeneratedCode(t *testing.T) {
+	testkit.Needs(t, testkit.Chaos)
+	t.Parallel()
+	p := nodetest.Up(t, testkit.BinaryOf(t, testkit.PreviousRelease), testkit.DataDir(t))
+	s := &site{t: t}
+	_, err := p.API.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: s.promotion().Packages}))
+	s.refused(err, "integration.yaml")
+}
+
 func TestIntegrationsWaitForEveryMember(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	t.Parallel()

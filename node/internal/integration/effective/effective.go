@@ -24,7 +24,7 @@ const editedWarning = "changes of this file and corrections of the builder do no
 // no integration, if its edited code does not import its integration.yaml, or if that has Errors.
 func Code(files map[string][]byte) deploy.Generated {
 	text := files[model.File]
-	if text == nil || files[generate.IntegrationFile] == nil && !generate.ImportsModel(files) {
+	if text == nil || files[generate.IntegrationFile] == nil && !engine.ImportsModel(files) {
 		return deploy.Generated{}
 	}
 	m, err := generate.Parse(text)
@@ -42,7 +42,7 @@ func codeOf(files map[string][]byte, m model.Model, err error) deploy.Generated 
 		result = generate.Generate(m)
 	}
 	isCurrent := !slices.ContainsFunc(runtimeFiles, func(path string) bool { return stampOf(files[path]) != stampOf([]byte(result.Files[path])) })
-	switch ignoresModel := IsEdited(files) && !generate.ImportsModel(files); {
+	switch ignoresModel := IsEdited(files) && !engine.ImportsModel(files); {
 	case ignoresModel && isCurrent:
 		return deploy.Generated{}
 	case ignoresModel:

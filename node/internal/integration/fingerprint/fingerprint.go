@@ -11,8 +11,8 @@ import (
 	"slices"
 	"strings"
 
-	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/runtime/pipeline/memory"
 )
 
@@ -41,7 +41,7 @@ func Edited(m model.Model, files map[string][]byte) (targets []memory.Target) {
 		}
 	}
 	settings := make([]memory.Target, len(m.Targets))
-	if generate.ImportsModel(files) {
+	if engine.ImportsModel(files) {
 		copy(settings, Targets(m))
 	}
 	for i, t := range m.Targets {

@@ -2,8 +2,6 @@ package generate
 
 import (
 	"fmt"
-	"path"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -11,30 +9,18 @@ import (
 	"signalbox.internal/node/service"
 )
 
-// sdkLevel is a constant of this release's SDK. All generated code names it, so it is deployed only after a
-// completed upgrade, and a node of an earlier release cannot compile it.
-const sdkLevel = "sdkLevel3"
-
 const sdkModule = `"@signalbox/sdk/integration"`
 
-// modelImport matches an import of the model's exports. A default import is that of its text.
-var modelImport = regexp.MustCompile(`(\}|\*(\s*as\s+[\w$]+)?)\s*from\s*["'][./]+/integration\.yaml["']`)
-
-// ImportsModel reports whether the code of a package needs [Result.Module].
-func ImportsModel(files map[string][]byte) bool {
-	for name, content := range files {
-		if among(path.Ext(name), ".ts, .mts, .js, .mjs") && modelImport.Match(content) {
-			return true
-		}
-	}
-	return false
-}
-
+// integrationTemplate imports the integration, so that a node which cannot compile the model rejects the package. The
+// bundler would take a missing re-export for a type, and omit it.
 const integrationTemplate = `// The node compiles integration.yaml whenever it loads this package.
 // Model: %s
-%sexport { %s } from "../integration.yaml";
-export { %s } from %s;
+%simport { integration as model } from "../integration.yaml";
+
+export const integration = model;
 `
+
+const queueExports = "export { %s } from \"../integration.yaml\";\n"
 
 // queueDeclaration gives a queue its type. The SDK declares only the exports that every model has.
 const queueDeclaration = "  export const %s: import(%s).Queue;\n"
@@ -42,16 +28,17 @@ const queueDeclaration = "  export const %s: import(%s).Queue;\n"
 // integrationCode returns [IntegrationFile]. Its stamp depends on the description, so that it shows whether the model
 // has changed since.
 func (g *generator) integrationCode(description string) string {
-	code := fmt.Sprintf(integrationTemplate, checksum(description), inputComment(g.m.Source), g.exports(), sdkLevel, sdkModule)
+	code := fmt.Sprintf(integrationTemplate, checksum(description), inputComment(g.m.Source))
 	if len(g.queues) == 0 {
 		return code
 	}
+	code += fmt.Sprintf(queueExports, strings.Join(g.queueConstants(), ", "))
 	declarations := mapped(g.queues, func(q queue) string { return fmt.Sprintf(queueDeclaration, q.constant, sdkModule) })
 	return code + "\ndeclare module \"../integration.yaml\" {\n" + strings.Join(declarations, "") + "}\n"
 }
 
-func (g *generator) exports() string {
-	return strings.Join(slices.Insert(mapped(g.queues, func(q queue) string { return q.constant }), 0, "integration"), ", ")
+func (g *generator) queueConstants() []string {
+	return mapped(g.queues, func(q queue) string { return q.constant })
 }
 
 // inputComment returns the line with the settings on which the channel depends, or "" if the source fetches its records.

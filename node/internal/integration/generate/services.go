@@ -55,7 +55,7 @@ func (g *generator) mainCode(services []Service) string {
 		imports = "deliverQueued, run"
 	}
 	var code strings.Builder
-	fmt.Fprintf(&code, mainHeader, imports, g.exports())
+	fmt.Fprintf(&code, mainHeader, imports, strings.Join(append([]string{"integration"}, g.queueConstants()...), ", "))
 	for _, s := range services {
 		name, handler := "main", "handle: (ctx, input) => run(ctx, input, integration)"
 		switch {

@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/internal/integration/legacy"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/deploy"
+	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/runtime/pipeline/memory"
 	"signalbox.internal/odb"
 )
@@ -170,14 +171,14 @@ func packageOf(files map[string][]byte) *Package {
 		}
 		p.Model, p.Invalid = generate.Parse(files[model.File])
 		p.Edited = len(generate.Edited(texts)) > 0
-		p.runsEditedCode, p.importsModel = effective.IsEdited(files), generate.ImportsModel(files)
+		p.runsEditedCode, p.importsModel = effective.IsEdited(files), engine.ImportsModel(files)
 		p.targets = fingerprint.Targets(p.Model)
 		if p.runsEditedCode {
 			p.targets = fingerprint.Edited(p.Model, files)
 		} else {
 			p.Keyed = fingerprint.KeyedTargets(p.Model)
 		}
-		p.predatesRelease = files[generate.IntegrationFile] != nil && !deploy.Source{Files: files}.IsOfThisRelease()
+		p.predatesRelease = files[generate.IntegrationFile] != nil && !p.importsModel
 		if errs := effective.Code(files).Errors; len(errs) > 0 {
 			p.rejection = errs[0].String()
 		}

@@ -2,7 +2,6 @@ package deploy
 
 import (
 	"context"
-	"path"
 	"regexp"
 	"slices"
 
@@ -25,25 +24,14 @@ func (engines Engines) configure(snap *odb.Snapshot) {
 // Engine returns the name of the engine that runs the package.
 func (s Source) Engine() string { return engine.Of(s.Files) }
 
-var importsThisSDK = regexp.MustCompile(`\bsdkLevel3\b`)
-
-// AdmitIntegrations rejects the code that this release generates until the upgrade is complete, because the previous
-// release cannot compile it. requireUpgraded may be nil.
+// AdmitIntegrations rejects the packages that import their model until the upgrade is complete, because the previous
+// release may be unable to compile it. requireUpgraded may be nil.
 func AdmitIntegrations(ctx context.Context, sources []Source, requireUpgraded func(ctx context.Context, usedBy string) error) error {
-	if requireUpgraded == nil || !slices.ContainsFunc(sources, Source.IsOfThisRelease) {
+	importsModel := func(s Source) bool { return engine.ImportsModel(s.Files) }
+	if requireUpgraded == nil || !slices.ContainsFunc(sources, importsModel) {
 		return nil
 	}
 	return requireUpgraded(ctx, "the integration")
-}
-
-// IsOfThisRelease reports whether this release has generated the code of an integration, edited or not.
-func (s Source) IsOfThisRelease() bool {
-	for name, content := range s.Files {
-		if slices.Contains([]string{".ts", ".mts", ".js", ".mjs"}, path.Ext(name)) && importsThisSDK.Match(content) {
-			return true
-		}
-	}
-	return false
 }
 
 var declaresPython = regexp.MustCompile(`(?m)^(from|import) (signalbox|zato)\b`)

@@ -69,7 +69,7 @@ func (m *modules) toRun(src Source) (g Generated, deferred bool, err error) {
 	m.mu.Lock()
 	upgraded := m.upgraded
 	m.mu.Unlock()
-	if g.Files == nil || upgraded || src.IsOfThisRelease() {
+	if g.Files == nil || upgraded || engine.ImportsModel(src.Files) {
 		return g, false, err
 	}
 	g.Files, g.Direct, g.Warnings = nil, nil, append(g.Warnings, engine.Message{Text: awaitsUpgradeWarning})

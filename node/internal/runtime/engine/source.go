@@ -21,10 +21,6 @@ const (
 	Python     = "python"
 )
 
-// ModelModule is the file with the module that the node generates from a package's integration.yaml. An import of that
-// YAML file loads it. Its folder prevents it from being an entry.
-const ModelModule = ".signalbox/integration.ts"
-
 // Engine turns sources into modules. A package that cannot be served is a [*BuildError].
 type Engine interface {
 	// Load returns a package's module, which the caller closes.

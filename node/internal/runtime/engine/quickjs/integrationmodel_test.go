@@ -2,6 +2,7 @@ package quickjs_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"signalbox.internal/build/testkit"
@@ -38,6 +39,22 @@ test("wrapped", () => {
   expect(bodies).toEqual(["43", "again"]);
   expect(text).toMatch(/name: orders/);
 });`
+
+// A node of an earlier release, and one that finds the model invalid, has no module for it.
+func TestGeneratedCodeNeedsItsModel(t *testing.T) {
+	t.Parallel()
+	m, err := generate.Parse([]byte(ordersModel))
+	if err != nil {
+		t.Fatal(err)
+	}
+	src := source("integration.yaml", ordersModel)
+	for name, text := range generate.Generate(m).Files {
+		src.Files[name] = []byte(text)
+	}
+	if _, err := newEngine(t, quickjs.Config{}).Check(t.Context(), src); err == nil || !strings.Contains(err.Error(), `for import "integration"`) {
+		t.Errorf("got %v; want an error about the import", err)
+	}
+}
 
 func TestCompiledModelCanBeWrapped(t *testing.T) {
 	testkit.Sequential(t)
