@@ -157,7 +157,8 @@ func (f *headerField) isEqualAsType(v any) bool {
 	return errA == nil && errB == nil && holds(convert.Comparison("equal", f.Type), a, b)
 }
 
-// textOf returns the trimmed text of a single value, and the canonical form of any other.
+// textOf returns the trimmed text of a single value, and the canonical form of any other. That is "" for an XML element
+// with xsi:nil, and for a list or an object that contains no value.
 func textOf(v any) string {
 	switch v := v.(type) {
 	case nil, value.NullValue:
@@ -166,13 +167,22 @@ func textOf(v any) string {
 		return strings.TrimSpace(v)
 	case value.Number:
 		return string(v)
+	case []any:
+		if !slices.ContainsFunc(v, hasValue) {
+			return ""
+		}
 	case *value.Object:
 		if text := v.Get("#text"); text != nil && !slices.ContainsFunc(v.Keys(), isElementName) {
 			return textOf(text)
 		}
+		if convert.IsNil(v) || !slices.ContainsFunc(v.Values(), hasValue) {
+			return ""
+		}
 	}
 	return string(identify.AppendForm(nil, v))
 }
+
+func hasValue(v any) bool { return textOf(v) != "" }
 
 // isElementName reports whether a key of an XML element is a child element, as opposed to an attribute or its text.
 func isElementName(key string) bool {
@@ -183,7 +193,7 @@ func isElementName(key string) bool {
 // of an element.
 func withValue(parent any, path []string, v any) *value.Object {
 	fields := value.AsObject(parent)
-	if fields == nil && value.IsTruthy(parent) {
+	if fields == nil && value.IsTruthy(parent) && hasValue(parent) {
 		fields = value.Of("#text", parent)
 	}
 	if len(path) > 1 {
