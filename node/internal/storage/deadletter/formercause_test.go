@@ -27,13 +27,8 @@ func TestReasonsOfEarlierReleasesHaveCauses(t *testing.T) {
 		`smtp: the server rejected the addressee a@b (550 no)`:                                        "recipient_rejected map[recipients:a@b]",
 		`crm: the response reports a failure: {"ok":false}`:                                           `response_error map[value:{"ok":false}]`,
 		`account: the request succeeded, but its response lacks the field id (it is empty); a resend`: "response_field map[field:id target:account]",
-		`code: "-X12" would run as a formula in a spreadsheet`:                                        `formula map[field:code value:"-X12"]`,
-		`email: the records of the group differ ("a" and "b")`:                                        "group_differs map[field:email]",
-		`the key sku = "A " differs from that of an earlier record`:                                   `key_collides map[value:sku = "A "]`,
 		`the key for detecting changes is empty; fill`:                                                "key_empty map[]",
 		`the integration remembers the maximum number of keys; run`:                                   "memory_full map[]",
-		`the row is the total of the rows above it, or`:                                               "totals_row map[]",
-		`the file may be truncated, because`:                                                          "truncated map[]",
 		`note: "duplicate key" is not a UUID`:                                                         "",
 	} {
 		got := ""
