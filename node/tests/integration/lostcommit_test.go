@@ -127,6 +127,9 @@ func (s *site) unknownCommit(messages int) (record outcomeapi.OnceRecord) {
 		return nil
 	})
 	s.equal("kind", record.Kind, "commit")
+	if !strings.HasPrefix(record.Key, "signalbox/commit/") {
+		s.t.Errorf("got the key %s; want one that names a commit", record.Key)
+	}
 	return record
 }
 

@@ -43,7 +43,7 @@ type Decision struct {
 // unless in.Force replaces the result of ctx.once.
 func (s *Store) Settle(ctx context.Context, in outcomeapi.OnceDecision) (Decision, error) {
 	const op = "settle"
-	if isEffect(in.Key) {
+	if isEffect(withEffectPrefix(in.Key)) {
 		return s.decideEffect(ctx, op, in, true)
 	}
 	var result bytes.Buffer
@@ -102,7 +102,7 @@ func (s *Store) Release(ctx context.Context, in outcomeapi.OnceDecision) (Decisi
 	if len(in.Result) > 0 {
 		return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "an operation that did not happen has no result; settle the key to store one")
 	}
-	if isEffect(in.Key) {
+	if isEffect(withEffectPrefix(in.Key)) {
 		return s.decideEffect(ctx, op, in, false)
 	}
 	o, err := s.undecided(ctx, op, &in)

@@ -20,13 +20,14 @@ func (s *Store) mask(r *outcomeapi.OnceRecord) {
 
 // storedKey returns the key of the record that is listed as listed, or else listed itself.
 func (s *Store) storedKey(ctx context.Context, listed string) (key string, err error) {
-	key = listed
-	if prefix, _, masked := strings.Cut(listed, redact.Hidden); masked {
+	key = withEffectPrefix(listed)
+	if prefix, _, masked := strings.Cut(key, redact.Hidden); masked {
 		err = s.scan(ctx, prefix, "", func(o odb.Once) bool {
-			if s.describe(o).Key == listed {
+			isFound := s.describe(o).Key == listed
+			if isFound {
 				key = o.Key
 			}
-			return key == listed
+			return !isFound
 		})
 	}
 	return key, err

@@ -23,6 +23,9 @@ import (
 // ReservedPrefix starts the keys that the store generates.
 const ReservedPrefix = "signalbox/"
 
+// KindCommit is the [Question.Kind] of a table's commit.
+const KindCommit = "commit"
+
 // DefaultKeep is how long the result of ctx.once is stored by default.
 const DefaultKeep = 7 * 24 * time.Hour
 
@@ -31,7 +34,8 @@ const Forever = 100 * 365 * 24 * time.Hour
 
 const (
 	writePrefix    = ReservedPrefix + "write/"
-	effectPrefix   = ReservedPrefix + "mail/" // of every [Effect], because stored keys cannot change
+	effectPrefix   = ReservedPrefix + "mail/"   // of every [Effect], because stored keys cannot change
+	commitPrefix   = ReservedPrefix + "commit/" // replaces effectPrefix in the listed key of a [KindCommit]
 	retainedPrefix = ReservedPrefix + "retained/"
 	decidedPrefix  = ReservedPrefix + "decided/"
 	maxListed      = 20  // business keys, and messages, of one record
@@ -144,6 +148,14 @@ func isGenerated(key string) bool {
 
 func isEffect(key string) bool { return strings.HasPrefix(key, effectPrefix) }
 
+// withEffectPrefix returns the stored key for the listed one of a commit, and any other key as it is.
+func withEffectPrefix(listed string) string {
+	if rest, isCommit := strings.CutPrefix(listed, commitPrefix); isCommit {
+		return effectPrefix + rest
+	}
+	return listed
+}
+
 func isWrite(key string) bool { return strings.HasPrefix(key, writePrefix) }
 
 func (d *details) encode() []byte {
@@ -203,6 +215,9 @@ func (s *Store) describe(o odb.Once) outcomeapi.OnceRecord {
 	case isEffect(o.Key):
 		q := s.questionOf(&d)
 		r.Kind, r.Warning, r.Cause = q.Kind, q.Warning.Text, q.Warning.Cause
+		if q.Kind == KindCommit {
+			r.Key = commitPrefix + strings.TrimPrefix(o.Key, effectPrefix)
+		}
 	case d.Shared:
 		r.Warning = "it ran together with another ctx.once, so only its own message skips its recorded device writes. Settling omits the remaining ones"
 		r.Cause = base.NewCause(base.CauseOnceShared)

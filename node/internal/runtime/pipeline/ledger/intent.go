@@ -210,7 +210,7 @@ func (l *Ledger) closeIntent(ctx context.Context, a *attempt, committed bool) er
 func (a *attempt) unconfirmedCommit(tracker *outcomes.Tracker) unconfirmedCommit {
 	in, input := a.Intent, cmp.Or(a.file, a.origin.CID)
 	rows, first, last := strconv.Itoa(in.Rows), strconv.Itoa(in.FirstLine), strconv.Itoa(in.LastLine)
-	q := outcomes.Question{Kind: "commit", NoResend: in.Partial}
+	q := outcomes.Question{Kind: outcomes.KindCommit, NoResend: in.Partial}
 	q.Unawaited = base.Notice{
 		Text:  "no message was resent; a run that is still in progress writes the rows, and otherwise you must resend or correct its message",
 		Cause: base.NewCause(base.CauseCommitNotAwaited),
