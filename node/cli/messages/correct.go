@@ -31,7 +31,8 @@ original and the corrected input; signalbox messages show prints both. The audit
 log records who corrected which message, without the content.
 
 If later input has written the key of an integration's record, the record is held
-back, unless you pass --overwrite-newer.`,
+back, unless you pass --overwrite-newer. The command then exits with 1, or with 0
+if you pass --skip-outdated.`,
 		Example: `  signalbox messages correct 1k2m3n4p5q6r-a1b2c3 > order.json
   signalbox messages correct 1k2m3n4p5q6r-a1b2c3 --input order.json`,
 		Args: command.Args(1, 1, "ID"),
@@ -54,13 +55,24 @@ back, unless you pass --overwrite-newer.`,
 			if len(out.Items) == 1 && out.Items[0].Resolved && out.Items[0].Outcome == messageapi.OutcomeSkipped {
 				return command.Failf(command.ExitConflict, "the correction was not sent: %s", screen.Clean(out.Items[0].Error))
 			}
-			return a.resent(out, false)
+			return a.corrected(out, outdated)
 		}),
 	}
 	cmd.Flags().StringVar(&file, "input", "", "resend with the content of this `FILE`; - reads standard input")
 	outdated.register(cmd)
 	cmd.Flags().BoolP("yes", "y", false, "has no effect, because the command asks no question")
 	return cmd
+}
+
+// corrected shows the result of a correction. One that is held back is a failure, unless the user has asked for that.
+func (a *app) corrected(out messageapi.ResentMessages, outdated outdatedFlags) error {
+	if err := a.resent(out, false); err != nil {
+		return err
+	}
+	if len(out.Items) == 1 && out.Items[0].Held && !outdated.skip {
+		return command.Failf(command.ExitFailed, "the correction was held back")
+	}
+	return nil
 }
 
 func (a *app) printEditable(ctx context.Context, c *client.Client, ids []string) error {

@@ -146,12 +146,12 @@ func holdChangedRecord(s *site, db database) {
 }
 
 func holdOnCommandLine(s *site, db database) {
-	run := func(stdin, want string, args ...string) {
+	run := func(wantExit int, stdin, want string, args ...string) {
 		s.t.Helper()
 		var output strings.Builder
 		env := cli.Env{Args: append(args, "--dir", s.Dir), Stdin: strings.NewReader(stdin), Stdout: &output, Stderr: &output, LookupEnv: func(string) (string, bool) { return "", false }}
-		if exit := cli.Main(s.t.Context(), env); exit != 0 || !strings.Contains(output.String(), want) {
-			s.t.Fatalf("%q: got the exit code %d and %s; want %q", args, exit, &output, want)
+		if exit := cli.Main(s.t.Context(), env); exit != wantExit || !strings.Contains(output.String(), want) {
+			s.t.Fatalf("%q: got the exit code %d and %s; want %d and %q", args, exit, &output, wantExit, want)
 		}
 	}
 	s.deployPrices(db, "commands")
@@ -162,10 +162,11 @@ func holdOnCommandLine(s *site, db database) {
 	s.drop("2.csv", "sku,price\nA,2\n")
 	s.done(1, 0, 0)
 	s.exec(db, "DROP TRIGGER low")
-	run("", "held back", "messages", "resend", "--service", "commands.run")
-	run(`{"sku":"A","price":"1"}`, "held back", "messages", "correct", id, "--input", "-", "--skip-outdated")
+	run(0, "", "held back", "messages", "resend", "--service", "commands.run")
+	run(1, `{"sku":"A","price":"1"}`, "the correction was held back", "messages", "correct", id, "--input", "-")
+	run(0, `{"sku":"A","price":"1"}`, "held back", "messages", "correct", id, "--input", "-", "--skip-outdated")
 	s.hasRows(db, allPrices, "A,2", "B,0", "C,1")
-	run("", "overwritten newer values", "messages", "resend", id, "--overwrite-newer")
+	run(0, "", "overwritten newer values", "messages", "resend", id, "--overwrite-newer")
 	s.hasRows(db, allPrices, "A,0", "B,0", "C,1")
 }
 
