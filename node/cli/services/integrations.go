@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -61,6 +62,14 @@ func (a *app) integrationNames(cmd *cobra.Command, given []string, _ string) ([]
 	}), command.NoFiles
 }
 
+// catchUpText explains why the counts of a continued run do not change yet.
+func catchUpText(r *integrationapi.Run) string {
+	if r == nil || r.Reread == 0 || r.State != integrationapi.RunRunning {
+		return ""
+	}
+	return fmt.Sprintf("its continued run is catching up, and has read %d of %d processed records again", r.Reread, r.Counts.Read)
+}
+
 func showIntegrations(o *screen.Screen, all []integrationapi.Summary) {
 	if len(all) == 0 {
 		o.Line("no integrations; create one in the console, or with signalbox generate")
@@ -78,7 +87,7 @@ func showIntegrations(o *screen.Screen, all []integrationapi.Summary) {
 	o.Table([]string{"NAME", "STATE", "SOURCE", "TARGETS", "LAST RUN", "READ", "WRITTEN", "SKIPPED", "REJECTED"}, rows)
 	for _, s := range all {
 		for _, note := range append([]string{
-			s.Reason, waitText(s.Waiting), s.ModelError,
+			s.Reason, waitText(s.Waiting), catchUpText(s.Last), s.ModelError,
 			screen.Pick(len(s.Missing) > 0, "its input lacks "+strings.ReplaceAll(strings.Join(s.Missing, ", "), `\.`, "."), ""),
 			screen.Pick(s.Failed > 0, screen.Plural(s.Failed, "failed input")+" to correct, resend or discard; see signalbox messages --unresolved", ""),
 			screen.Pick(s.Unresolved > 0, screen.Plural(s.Unresolved, "rejected record")+" to resend or discard; see signalbox messages --unresolved", ""),

@@ -17,3 +17,15 @@ func TestWaitNamesTheConnectionAndTheReason(t *testing.T) {
 		}
 	}
 }
+
+func TestContinuedRunSaysHowFarItIs(t *testing.T) {
+	counts := integrationapi.Counts{Read: 900}
+	for want, run := range map[string]*integrationapi.Run{
+		"": {State: integrationapi.RunRunning, Counts: counts},
+		"its continued run is catching up, and has read 200 of 900 processed records again": {State: integrationapi.RunRunning, Counts: counts, Reread: 200},
+	} {
+		if got := catchUpText(run); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

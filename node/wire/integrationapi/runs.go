@@ -39,6 +39,8 @@ type Run struct {
 	Invalid []string  `json:"invalid,omitempty" jsonschema:"lines and reasons of the first 10 invalid records, if several caused its failure"`
 	Missing []string  `json:"missing,omitempty" jsonschema:"expected fields that its input lacked"`
 
+	Reread int64 `json:"reread,omitempty" jsonschema:"how many of the counted records a continued run has read again, until it has caught up"`
+
 	NotRemoved *NotRemoved `json:"not_removed,omitempty" jsonschema:"why it has removed no rows from its mirrored tables"`
 
 	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected one record or message"`

@@ -174,6 +174,9 @@ func (l *Ledger) publish(a *attempt, state, failure string) {
 		ID: a.ID, State: state, CID: a.origin.CID, Node: l.cfg.Node, File: a.file, Started: a.Started.UTC(), Updated: l.cfg.Now().UTC(),
 		Counts: a.Counts, Error: failure, Invalid: a.invalid, Rejection: a.rejection, Missing: a.missing, NotRemoved: a.notRemoved,
 	}
+	if state == integrationapi.RunRunning {
+		a.published.Reread = a.reread
+	}
 	l.updatesOf(a.generation).add(update{
 		listedRun: listedRun{Run: a.published}, counted: counted, version: a.origin.Version, input: a.deliveredInput(state), replayOf: a.replayOf(),
 	})

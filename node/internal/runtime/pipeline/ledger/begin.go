@@ -37,6 +37,7 @@ type attempt struct {
 	missing   []string
 	invalid   []string        // see [integrationapi.Run.Invalid]
 	rejection *base.Rejection // see [integrationapi.Run.Rejection]
+	reread    int64           // see [integrationapi.Run.Reread]
 	passed    int             // see [attempt.pass]
 	indexed   bool            // it has reported business keys
 	ended     bool

@@ -137,8 +137,10 @@ func (l *Ledger) count(a *attempt, in store.Commit) {
 	succeeded := in.End != nil && !in.End.Failed
 	next.Read = next.Written + next.Skipped + next.Rejected // omits records that have no outcome yet
 	if next.Read < a.Counts.Read && !succeeded {
+		a.reread = next.Read
 		return
 	}
+	a.reread = 0
 	next.Removed = max(next.Removed, a.Counts.Removed) // a repeated attempt finds no absent rows
 	added := sum(next, a.Counts, -1)
 	a.Counts = next

@@ -2,7 +2,9 @@ package ledger
 
 import (
 	"context"
+	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"testing"
 
@@ -64,5 +66,29 @@ func TestCopyOfAnInterruptedFile(t *testing.T) {
 				t.Errorf("got the run %s with %d marks after %s; want %q", second.Run, second.marked, first.Run, test.want)
 			}
 		})
+	}
+}
+
+func TestContinuedRunReportsHowFarItHasCaughtUp(t *testing.T) {
+	r := newRig(t)
+	r.must(r.attempt(r.file("a.csv", 10), fileWith("x"), nil, store.Commit{Marks: ids(0, 5), Counts: &store.Counts{Written: 5}}).err)
+	var got []string
+	r.handle = func(ctx context.Context, c *service.Call) error {
+		s := r.ledger.Store(ctx, c)
+		_, err := s.Begin(store.Start{Name: "stock"})
+		r.must(err)
+		for _, written := range []int{2, 4, 5, 6} {
+			r.must(s.Commit(store.Commit{Counts: &store.Counts{Written: written}}))
+			run := r.ledger.running[c].published
+			got = append(got, fmt.Sprint(run.Reread, "/", run.Counts.Read))
+		}
+		return nil
+	}
+	c := r.file("a.csv", 10)
+	c.Service = "stock.run"
+	_, err := r.invoker.Invoke(resumable.With(t.Context(), c, fileWith("x")), c)
+	r.must(err)
+	if want := []string{"2/5", "4/5", "0/5", "0/6"}; !slices.Equal(got, want) {
+		t.Errorf("got the reread and read records %v; want %v", got, want)
 	}
 }
