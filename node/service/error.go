@@ -21,7 +21,7 @@ type Error struct {
 
 	Diagnosis *base.Cause `json:"-"` // why a connection has failed, if Cause does not show it; never sent to callers
 
-	Rejection *base.Rejection `json:"-"` // of the one record or message that an integration has rejected; see [Call.Rejection]
+	Rejection *base.Rejection `json:"-"` // of the record, input or message that an integration has rejected; see [Call.Rejection]
 
 	reported bool // in the log already, by the call that it began in
 	omitted  int  // violations that Details does not list

@@ -188,10 +188,10 @@ export interface IntegrationSettingChange {
   after?: string;
 }
 
-/** Rejection is why an integration has rejected a record, or a queue's receiver a message. */
+/** Rejection is why an integration has rejected a record or a whole input, or a queue's receiver a message. */
 export interface Rejection {
   file?: string;
-  /** in the file, or else the record's position; absent for the message of a queue */
+  /** in the file, or else the record's position; absent for a whole input and for the message of a queue */
   line?: number;
   reason: string;
   /** a code for the reason */
@@ -2346,7 +2346,7 @@ export interface MessageAttempt {
   resend?: boolean;
   /** the account that edited the input of this resend */
   corrected_by?: string;
-  /** the parts of the error, if an integration has rejected one record or message */
+  /** the parts of the error, if an integration has rejected a record, an input or a message */
   rejection?: Rejection;
 }
 
@@ -2459,7 +2459,7 @@ export interface Message {
   history?: MessageAttempt[];
   /** a code for the error, if a connection has caused it; the parameter connection names it */
   diagnosis?: Cause;
-  /** the parts of the error, if an integration has rejected one record or message */
+  /** the parts of the error, if an integration has rejected a record, an input or a message */
   rejection?: Rejection;
 }
 
@@ -2608,7 +2608,7 @@ export interface Span {
   error?: string;
   /** file:line of the failure in the service's source */
   place?: string;
-  /** the parts of the error, if an integration has rejected one record or message */
+  /** the parts of the error, if an integration has rejected a record, an input or a message */
   rejection?: Rejection;
 }
 
@@ -2669,7 +2669,7 @@ export interface Resent {
   message?: Message;
   /** the complete original input, if edit was set and the message can be corrected */
   editable?: Content;
-  /** the parts of the error, if an integration has rejected one record or message */
+  /** the parts of the error, if an integration has rejected a record, an input or a message */
   rejection?: Rejection;
 }
 
@@ -6780,9 +6780,11 @@ export interface IntegrationRun {
   invalid?: string[];
   /** expected fields that its input lacked */
   missing?: string[];
+  /** how many of the counted records a continued run has read again, until it has caught up */
+  reread?: number;
   /** why it has removed no rows from its mirrored tables */
   not_removed?: IntegrationNotRemoved;
-  /** the parts of the error, if an integration has rejected one record or message */
+  /** the parts of the error, if an integration has rejected a record, an input or a message */
   rejection?: Rejection;
 }
 

@@ -1,9 +1,9 @@
 package base
 
-// Rejection is why an integration has rejected a record, or a queue's receiver a message.
+// Rejection is why an integration has rejected a record or a whole input, or a queue's receiver a message.
 type Rejection struct {
 	File   string `json:"file,omitempty"`
-	Line   int    `json:"line,omitempty" jsonschema:"in the file, or else the record's position; absent for the message of a queue"`
+	Line   int    `json:"line,omitempty" jsonschema:"in the file, or else the record's position; absent for a whole input and for the message of a queue"`
 	Reason string `json:"reason"`
 	Cause  *Cause `json:"cause,omitempty" jsonschema:"a code for the reason"`
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector/mail"
 	"signalbox.internal/node/internal/connector/mail/mailtest"
 	"signalbox.internal/node/wire/integrationapi"
@@ -71,6 +72,10 @@ func (c *caseSite) checkOutcome(run caseRun, got caseOutcome) {
 	if errorText := strings.Join(append([]string{got.error}, got.attempt.Invalid...), "\n"); got.state != state || !containsAll(errorText, run.Error) {
 		c.errorf("got the state %s and the error %q; want %s and %q", got.state, errorText, state, run.Error)
 	}
+	if run.Cause != "" {
+		c.compareText("cause of the run", codeOf(got.attempt.Rejection), run.Cause)
+		c.compareText("cause of the message", codeOf(c.failedMessages()[0].Rejection), run.Cause)
+	}
 	if !containsAll(got.response, run.Response) {
 		c.errorf("got the response %q; want %q", got.response, run.Response)
 	}
@@ -87,6 +92,13 @@ func (c *caseSite) checkOutcome(run caseRun, got caseOutcome) {
 		}
 	}
 	c.compareText("not_removed", cmp.Or(got.attempt.NotRemoved, &integrationapi.NotRemoved{}).Reason, run.NotRemoved)
+}
+
+func codeOf(r *base.Rejection) string {
+	if r == nil || r.Cause == nil {
+		return ""
+	}
+	return r.Cause.Code
 }
 
 func (c *caseSite) checkRejections(want []caseRejection) {

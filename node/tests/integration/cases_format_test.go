@@ -45,6 +45,7 @@ type caseRun struct {
 
 	State      string
 	Error      oneOrMore[string]
+	Cause      string
 	Counts     *caseCounts
 	NotRemoved string `yaml:"not_removed"`
 	Removal    *caseRemoval

@@ -57,7 +57,7 @@ func scanCodes(src *sources) map[string]*codeUse {
 					}
 				}
 			case *ast.CompositeLit:
-				if nameOf(n.Type) == "reject.Reason" {
+				if reasonLiterals(n) != nil {
 					return false
 				}
 				note(fieldOf(n, "Code"), errorStatus(fieldOf(n, "Status")))

@@ -43,7 +43,7 @@ type Run struct {
 
 	NotRemoved *NotRemoved `json:"not_removed,omitempty" jsonschema:"why it has removed no rows from its mirrored tables"`
 
-	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected one record or message"`
+	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected a record, an input or a message"`
 }
 
 // Activity describes the runs of one integration on all nodes.

@@ -43,7 +43,7 @@ type MessageAttempt struct {
 
 	CorrectedBy string `json:"corrected_by,omitempty" jsonschema:"the account that edited the input of this resend"`
 
-	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected one record or message"`
+	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected a record, an input or a message"`
 }
 
 // Discard selects failed messages to resolve without processing them.

@@ -66,7 +66,7 @@ type Message struct {
 
 	Diagnosis *base.Cause `json:"diagnosis,omitempty" jsonschema:"a code for the error, if a connection has caused it; the parameter connection names it"`
 
-	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected one record or message"`
+	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected a record, an input or a message"`
 }
 
 // Phase is a part of the time that a message took.
@@ -179,7 +179,7 @@ type Span struct {
 	Error     string    `json:"error,omitempty"`
 	Place     string    `json:"place,omitempty" jsonschema:"file:line of the failure in the service's source"`
 
-	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected one record or message"`
+	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected a record, an input or a message"`
 }
 
 // Resend has messages sent again, each under a new correlation id.
@@ -239,7 +239,7 @@ type Resent struct {
 
 	Editable *Content `json:"editable,omitempty" jsonschema:"the complete original input, if edit was set and the message can be corrected"`
 
-	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected one record or message"`
+	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected a record, an input or a message"`
 }
 
 // ResentMessages is what became of the messages of one request.

@@ -6,8 +6,7 @@ import type { Cluster, IntegrationRejectedRecord, IntegrationSummary } from '../
 import { Discard } from '../../shared/messages/Discard'
 import { groupsAt } from '../../shared/messages/queries'
 import { ResendDialog } from '../../shared/messages/Resend'
-import { withLabels } from '../../shared/integrations/labels'
-import { Explained } from '../../shared/ui/Cause'
+import { RejectionReason } from '../../shared/integrations/RejectionReason'
 import { Panel } from '../../shared/ui/Panel'
 import { Shown } from '../../shared/ui/states'
 import { useSettled } from '../../shared/ui/useSettled'
@@ -77,7 +76,7 @@ function Table({ cluster, name, items, ids, onCheck, onCorrect }: TableProps) {
             <td className="right integration-nowrap">{number(one.line)}</td>
             <td className="integration-text">{Object.entries(one.keys ?? {}).map(([key, values]) => <div key={key}><span className="quiet">{key}</span> {values.slice(0, 5).join(', ')}{values.length > 5 && ', …'}</div>)}</td>
             <td>
-              <Explained cause={one.cause} text={withLabels(one.reason)} />
+              <RejectionReason cause={one.cause} reason={one.reason} />
               {one.count > 1 && <div className="quiet small">{t('integrations.records.group', { n: one.count })}</div>}
               {one.held && <div className="warn-text small">{t('integrations.records.held')}</div>}
               {one.delivered && <div className="quiet small">{t('integrations.records.delivered', { targets: one.delivered.join(', ') })}</div>}

@@ -4,9 +4,8 @@ import { type ReactNode, useState } from 'react'
 import { may } from '../../api/role'
 import type { Cluster, IntegrationSummary, TodoItem } from '../../api/types'
 import { Discard } from '../../shared/messages/Discard'
-import { withLabels } from '../../shared/integrations/labels'
+import { RejectionReason } from '../../shared/integrations/RejectionReason'
 import { titleOf } from '../../shared/todo/describe'
-import { Explained } from '../../shared/ui/Cause'
 import { Panel } from '../../shared/ui/Panel'
 import { t } from '../../text'
 
@@ -25,7 +24,7 @@ export function RemovedRecords({ cluster, item }: { cluster: Cluster; item: Todo
           <thead><tr><th>{t('integrations.file')}</th><th className="right">{t('integrations.line')}</th><th>{t('integrations.reason')}</th></tr></thead>
           <tbody>
             {records.map(({ id, file, line, reason, cause }) => (
-              <tr key={id}><td className="integration-text">{file}</td><td className="right">{line}</td><td><Explained cause={cause} text={withLabels(reason)} /></td></tr>
+              <tr key={id}><td className="integration-text">{file}</td><td className="right">{line}</td><td><RejectionReason cause={cause} reason={reason} /></td></tr>
             ))}
           </tbody>
         </table>

@@ -7,11 +7,11 @@ import type { OnceRecord, TodoRecord } from '../../api/types'
 import { errorText, failureSummary } from '../../shared/messages/cause'
 import { fixAt } from '../../shared/messages/fix'
 import { businessKeys, decisionLabel, operation } from '../../shared/outcomes/labels'
-import { withLabels } from '../../shared/integrations/labels'
+import { RejectionReason } from '../../shared/integrations/RejectionReason'
 import { editorAt, messagesAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
 import { listedMessages } from '../../shared/todo/task'
-import { causeText, Explained, Original } from '../../shared/ui/Cause'
+import { causeText, Original } from '../../shared/ui/Cause'
 import { Failed } from '../../shared/ui/states'
 import { t, time } from '../../text'
 import { Entries, type ItemProps, LinkButton } from './parts'
@@ -47,7 +47,7 @@ export function Records({ cluster, item, start, acts }: ItemProps): ReactNode {
   const orphaned = useOrphanedRecords(cluster, item)
   const entry = ({ id, file, line, reason, cause, held }: TodoRecord): ReactNode => (
     <li key={id}>
-      <div className="grow"><Explained cause={cause} text={withLabels(reason)} /><div className="small quiet">{[file, t('todo.line', { n: line }), held && t('resend.held', { n: 1 })].filter(Boolean).join(' · ')}</div></div>
+      <div className="grow"><RejectionReason cause={cause} reason={reason} /><div className="small quiet">{[file, t('todo.line', { n: line }), held && t('resend.held', { n: 1 })].filter(Boolean).join(' · ')}</div></div>
       {acts && <Button {...(!orphaned && { variant: 'subtle', color: 'gray' })} onClick={() => start({ type: 'discard', cluster, selection: { ids: [id] } })}>{t('messages.discard')}</Button>}
       {acts && !orphaned && <Button onClick={() => start({ type: 'record', cluster, integration: item.subject, id, file })}>{t('correct.open')}</Button>}
     </li>

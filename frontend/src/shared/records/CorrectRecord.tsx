@@ -8,8 +8,6 @@ import type { Cluster, IntegrationRejectedRecord } from '../../api/types'
 import { HeldBack } from '../messages/Held'
 import { resend } from '../messages/queries'
 import { newKey } from '../messages/sendAll'
-import { errorText } from '../messages/words'
-import { Explained } from '../ui/Cause'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
 import { notify } from '../ui/notice'
@@ -18,9 +16,10 @@ import { most, Rest } from '../ui/Rest'
 import { Failed, Shown } from '../ui/states'
 import { t } from '../../text'
 import { faultyField } from './faulty'
-import { withLabels } from '../integrations/labels'
+import { RejectionReason } from '../integrations/RejectionReason'
 import { ResendDuringPause } from '../integrations/Paused'
 import { corrected, fieldsOf, isAmbiguous, type RecordField, unparsed } from './recordFields'
+import { RunError } from './RunError'
 import './records.css'
 
 type Edits = Record<string, string>
@@ -60,8 +59,7 @@ export function CorrectRecord({ cluster, of, onClose }: { cluster: Cluster; of: 
   })
   // After a failed resend, the record has the previous cause until it is read again.
   const current = !send.data || send.data.error?.includes(of.reason) === true
-  const failure = errorText(send.data?.error)
-  const reason = current ? <Explained cause={of.cause} text={withLabels(of.reason)} /> : phraseText(failure) ?? withLabels(failure)
+  const reason = current ? <RejectionReason cause={of.cause} reason={of.reason} /> : <RunError error={send.data?.error} rejection={send.data?.rejection} />
   // The cluster stores the original values with the reason of the last attempt, which may have had other values.
   const isEarlier = wasResent === true && !send.data
   const faulty = current && !isEarlier ? faultyField(fields, edits, of.cause) : undefined

@@ -9,7 +9,9 @@ import { Failure } from '../health/Failure'
 import { errorText } from '../messages/cause'
 import { StatusMark } from '../messages/LifeCycle'
 import { withLabels } from '../integrations/labels'
+import { reasonText } from '../integrations/reason'
 import { Mark } from '../records/Mark'
+import { RunError } from '../records/RunError'
 import { RunNotes } from '../records/RunNotes'
 import { messagesAt, traceAt } from '../router/behind'
 import { causeText, Original, ServerText } from '../ui/Cause'
@@ -82,5 +84,7 @@ function RunMark({ state, run }: { state: State; run: IntegrationRun }) {
 function Reason({ cluster, run, message }: Omit<Progress, 'state'> & { cluster: Cluster }) {
   const text = withLabels(errorText(run?.error ?? message?.error))
   if (causeText(message?.diagnosis) !== undefined) return <Failure cluster={cluster} cause={message?.diagnosis} text={text} />
+  const rejection = run?.rejection ?? message?.rejection
+  if (rejection && reasonText(rejection.cause)) return <RunError error={run?.error ?? message?.error} rejection={rejection} />
   return message?.code === 'outgoing_down' ? <>{t('send.connectionDown')}<Original text={text} /></> : <ServerText text={text} />
 }

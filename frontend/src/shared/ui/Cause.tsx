@@ -7,9 +7,10 @@ import { kindName } from './kinds'
 import { readable } from './readable'
 
 /** Returns undefined for a cause that is absent, unknown, or lacks a parameter. The caller then shows the server's text. */
-export function causeText(cause: Cause | undefined): string | undefined {
-  const template = cause && optionalText(`cause.${cause.code}`)
-  const params = cause?.params ?? {}
+export const causeText = (cause: Cause | undefined): string | undefined => cause && withParams(optionalText(`cause.${cause.code}`), cause)
+
+/** Fills a text with the parameters of a cause. It returns undefined if one is missing. */
+export function withParams(template: string | undefined, { params = {} }: Cause): string | undefined {
   const placeholder = /\{(\w+)\}/g
   if (!template || [...template.matchAll(placeholder)].some(([, name = '']) => params[name] === undefined)) return undefined
   return template.replace(placeholder, (_: string, name: string): string => {

@@ -93,13 +93,6 @@ test.each([
   expect(phraseText(before + text + after)).toContain(shown)
 })
 
-test.each([
-  ['a.csv, line 2, targets.contact: nothing was sent, because this changes or removes data that was already delivered to account and must be corrected there; to continue, choose in the correction form or add "$targets": {"account":"CHOICE"} to the record', 'delivered to “account”'],
-  ['2 records were held back, because later input has written their keys; discard the message to retain the newer values', '2 records were held back'],
-])('%s is translated', (text, shown) => {
-  expect(phraseText(text)).toContain(shown)
-})
-
 test('the users of a definition are labeled', () => {
   expect(readFileSync('../odb/sqldb/resolve.go', 'utf8')).toContain('"it is used by %s"')
   expect(phraseText('delete variable/v: it is used by outgoing "a" in /url, channel "b" and 2 more')).toBe('It cannot be deleted, because it is used by: Connection a, Channel b, …')

@@ -123,6 +123,7 @@ export const integrations = {
   'integrations.rejected.help': 'einschließlich verworfener',
   'integrations.removedRows': { one: '{n} Zeile entfernt', other: '{n} Zeilen entfernt' },
   'integrations.repeated': { one: '{n} Datensatz wiederholt einen Schlüssel mit anderen Werten; nur die letzten Werte bleiben. Prüfen Sie die Eingabe.', other: '{n} Datensätze wiederholen einen Schlüssel mit anderen Werten; nur die letzten Werte bleiben. Prüfen Sie die Eingabe.' },
+  'integrations.reread': 'Holt auf: {n} von {total} verarbeiteten Datensätzen erneut gelesen.',
   'integrations.result': 'Ergebnis',
   'integrations.resume': 'Fortsetzen',
   'integrations.run': 'Jetzt ausführen',

@@ -122,6 +122,7 @@ export const integrations = {
   'integrations.rejected.help': 'including discarded ones',
   'integrations.removedRows': { one: '{n} row removed', other: '{n} rows removed' },
   'integrations.repeated': { one: '{n} record repeats a key with other values, so only the last values remain. Check the input.', other: '{n} records repeat a key with other values, so only the last values remain. Check the input.' },
+  'integrations.reread': 'Catching up: {n} of {total} processed records read again.',
   'integrations.result': 'Result',
   'integrations.resume': 'Resume',
   'integrations.run': 'Run now',

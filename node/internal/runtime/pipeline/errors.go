@@ -95,10 +95,16 @@ func Unsendable(e *service.Error) bool {
 // Failing is for the error of work for a whole run. That has no record to reject, so a rejection fails the run
 // without a retry.
 func (c *Call) Failing(err error) error {
-	if !reject.Is(err) {
+	e := reject.As(err)
+	if e == nil {
 		return err
 	}
-	return &service.Error{Code: service.CodeOutgoing, Status: http.StatusUnprocessableEntity, Message: c.Sentence(err)}
+	return &service.Error{Code: service.CodeOutgoing, Status: http.StatusUnprocessableEntity, Message: c.Sentence(e), Rejection: c.RejectionOfRun(e)}
+}
+
+// RejectionOfRun is like [RejectionOf] for a rejection that names no single record.
+func (c *Call) RejectionOfRun(e *reject.Error) *base.Rejection {
+	return RejectionOf(c.Describe(e, "", 0), "")
 }
 
 // RejectionOf returns a problem as the [service.Error.Rejection] of its call. file can be empty.

@@ -4,11 +4,12 @@ import { Table2 } from 'lucide-react'
 import { memo, useMemo, useState } from 'react'
 import { shown, writeJSON } from '../../../api/json'
 import { getAt } from '../../../api/pointer'
-import type { IntegrationPreviewData, IntegrationPreviewRejection } from '../../../api/types'
+import type { Cause, IntegrationPreviewData, IntegrationPreviewRejection } from '../../../api/types'
 import { withLabels } from '../../../shared/integrations/labels'
+import { reasonText } from '../../../shared/integrations/reason'
 import { Original } from '../../../shared/ui/Cause'
 import { Blank } from '../../../shared/ui/states'
-import { t } from '../../../text'
+import { currentLanguage, t } from '../../../text'
 import { cellsOf, stateLabel, unwrapped } from './cells'
 import { useEditing } from './context'
 import { More } from './controls'
@@ -111,6 +112,9 @@ function Cell({ value, absent, isFirst }: { value: unknown; absent: string; isFi
   return state === undefined ? <td>{shown(value).slice(0, 2000)}</td> : <td className="quiet"><i>{state}</i></td>
 }
 
+/** In English, the server's sentence is shown, because it has the most details. */
+const translated = (cause: Cause | undefined): string | undefined => (currentLanguage() === 'en' ? undefined : reasonText(cause))
+
 function Rejected({ all }: { all: readonly IntegrationPreviewRejection[] }) {
   return (
     <>
@@ -119,7 +123,7 @@ function Rejected({ all }: { all: readonly IntegrationPreviewRejection[] }) {
         <table>
           <thead><tr><th>{t('builder.line')}</th><th>{t('builder.reason')}</th></tr></thead>
           <tbody>
-            {all.map(({ line, reason, record }, i) => <tr key={i}><td>{line}</td><td><details><summary>{withLabels(reason)}</summary><pre>{writeJSON(record, 2)}</pre></details></td></tr>)}
+            {all.map(({ line, reason, cause, record }, i) => <tr key={i}><td>{line}</td><td><details><summary>{translated(cause) ?? withLabels(reason)}</summary><pre>{writeJSON(record, 2)}</pre></details></td></tr>)}
           </tbody>
         </table>
       </div>

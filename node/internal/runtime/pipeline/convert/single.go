@@ -10,7 +10,7 @@ import (
 
 var (
 	notSingle      = reject.Reason{Code: "not_single", Text: "expected a single value, but found {found}", Kind: reject.NotSingle}
-	fieldNotSingle = reject.Reason{Code: "not_single", Text: "{field}: " + notSingle.Text, Kind: reject.NotSingle}
+	fieldNotSingle = reject.Reason{Code: "field_not_single", Text: "{field}: expected a single value, but found {found}", Kind: reject.NotSingle}
 )
 
 // maxCitedFields limits the fields of an object that a rejection names.

@@ -10,7 +10,7 @@ import (
 
 var (
 	divisionByZero = reject.Reason{Code: "division_by_zero", Text: "cannot divide {value} by zero"}
-	invalidPlaces  = reject.Reason{Code: "invalid_argument", Text: "{function}: the number of places is {value}; expected 0 to 1000"}
+	invalidPlaces  = reject.Reason{Code: "invalid_places", Text: "{function}: the number of places is {value}; expected 0 to 1000"}
 )
 
 var (

@@ -16,8 +16,8 @@ import (
 const maxPadded = 1000
 
 var (
-	invalidLength   = reject.Reason{Code: "invalid_argument", Text: "pad: the length is {value}; expected 0 to 1000"}
-	invalidPosition = reject.Reason{Code: "invalid_argument", Text: "{function}: the position is {value}; the first is 1, and the last is -1"}
+	invalidLength   = reject.Reason{Code: "invalid_length", Text: "pad: the length is {value}; expected 0 to 1000"}
+	invalidPosition = reject.Reason{Code: "invalid_position", Text: "{function}: the position is {value}; the first is 1, and the last is -1"}
 )
 
 var (

@@ -219,6 +219,7 @@ func (l *Ledger) fail(ctx context.Context, a *attempt, e *store.End) {
 		l.noteChange(a, e.Missing, a.ID, l.sampleOf(a, e.Records))
 	}
 	a.invalid = l.citeInvalid(a, e.Records)
+	a.rejection = e.Rejection.Map(l.visibleReason)
 	if len(e.Records) == 1 && strings.HasSuffix(e.Error, e.Records[0].Reason) { // the error states nothing else
 		a.rejection = deadletter.Letter{Record: l.describe(a, e.Records[0])}.RejectionOf()
 	}

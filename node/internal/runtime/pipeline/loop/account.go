@@ -18,7 +18,7 @@ const (
 
 var (
 	invalidRecord  = reject.Reason{Code: "record_invalid", Text: "{place} {line}: {reason}"}
-	invalidRecords = reject.Reason{Code: "record_invalid", Text: "{first} (and {others} more)"}
+	invalidRecords = reject.Reason{Code: "records_invalid", Text: "{first} (and {others} more)"}
 	noValidRecord  = reject.Reason{Code: "none_valid", Text: "no record is valid ({count} rejected); the first is {first}"}
 )
 

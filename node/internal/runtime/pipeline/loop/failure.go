@@ -23,7 +23,7 @@ func (a *attempt) storeFailure(cause error, input any) error {
 	if err := a.abandon(final != nil); err != nil {
 		return err
 	}
-	end := &store.End{Failed: true, Error: a.run.Sentence(cause)}
+	end := &store.End{Failed: true, Error: a.run.Sentence(cause), Rejection: rejectionIn(a.run, cause)}
 	if final == nil {
 		return a.account.commit(store.Commit{End: end})
 	}

@@ -13,11 +13,19 @@ const heldBackAdvice = "; discard the message to retain the newer values, or res
 var (
 	oneHeldBack = reject.Reason{
 		Code: "held_back", Kind: reject.HeldBack,
-		Text: "1 record was held back, because later input {has} written its key" + heldBackAdvice,
+		Text: "{count} record was held back, because later input has written its key" + heldBackAdvice,
 	}
 	severalHeldBack = reject.Reason{
 		Code: "held_back", Kind: reject.HeldBack,
-		Text: "{count} records were held back, because later input {has} written their keys" + heldBackAdvice,
+		Text: "{count} records were held back, because later input has written their keys" + heldBackAdvice,
+	}
+	oneHeldInDoubt = reject.Reason{
+		Code: "held_back_uncertain", Kind: reject.HeldBack,
+		Text: "{count} record was held back, because later input may have written its key" + heldBackAdvice,
+	}
+	severalHeldInDoubt = reject.Reason{
+		Code: "held_back_uncertain", Kind: reject.HeldBack,
+		Text: "{count} records were held back, because later input may have written their keys" + heldBackAdvice,
 	}
 )
 
@@ -67,14 +75,14 @@ func (r *outdatedRecords) requireNoneHeld() error {
 	if r == nil || r.found.Records == 0 || r.progress.begun.Outdated != store.OutdatedHold {
 		return nil
 	}
-	reason, has := severalHeldBack, "has"
-	if r.found.Records == 1 {
-		reason = oneHeldBack
-	}
+	one, several := oneHeldBack, severalHeldBack
 	if r.found.Uncertain {
-		has = "may have"
+		one, several = oneHeldInDoubt, severalHeldInDoubt
 	}
-	return reason.New("count", r.found.Records, "has", has)
+	if r.found.Records == 1 {
+		return one.New("count", 1)
+	}
+	return several.New("count", r.found.Records)
 }
 
 // withholdOutdated handles the keys of a target or, if that is nil, of the step changed.

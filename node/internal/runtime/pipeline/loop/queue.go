@@ -91,7 +91,7 @@ func (s *sender) start(run *pipeline.Run) (pipeline.Send, error) {
 		}
 		// The receiver may have an incomplete delivery, so no later message may follow it.
 		if !reject.IsKind(err, reject.Incomplete) {
-			s.rejection = pipeline.RejectionOf(run.Describe(reject.As(err), "", 0), "")
+			s.rejection = run.RejectionOfRun(reject.As(err))
 			s.rejection.Reason = run.Sentence(err) // in full
 		}
 		return nil, err

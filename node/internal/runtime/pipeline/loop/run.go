@@ -6,6 +6,7 @@ import (
 	"errors"
 	"net/http"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/identify"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
@@ -71,10 +72,7 @@ func countsValue(c store.Counts) any {
 }
 
 func failureOfCall(run *pipeline.Run, e *reject.Error) *service.Error {
-	failure := &service.Error{Code: CodeInvalidRecord, Status: http.StatusUnprocessableEntity, Message: run.Sentence(e)}
-	if cited, ok := errors.AsType[citedRecord](e.Cause); ok {
-		failure.Rejection = cited.Rejection
-	}
+	failure := &service.Error{Code: CodeInvalidRecord, Status: http.StatusUnprocessableEntity, Message: run.Sentence(e), Rejection: rejectionIn(run, e)}
 	switch e.Kind {
 	case reject.HeldBack:
 		failure.Code = CodeHeldBack
@@ -83,6 +81,21 @@ func failureOfCall(run *pipeline.Run, e *reject.Error) *service.Error {
 	default:
 	}
 	return failure
+}
+
+// rejectionIn returns the code and the parameters of the error that has ended a run, or nil if it is no rejection.
+func rejectionIn(run *pipeline.Run, err error) *base.Rejection {
+	if failure := pipeline.Failure(err); failure != nil {
+		return failure.Rejection
+	}
+	e := reject.As(err)
+	if e == nil {
+		return nil
+	}
+	if cited, ok := errors.AsType[citedRecord](e.Cause); ok {
+		return cited.Rejection
+	}
+	return run.RejectionOfRun(e)
 }
 
 func newRun(env pipeline.Environment, in *pipeline.Integration, input any, begun *store.Begun) *pipeline.Run {

@@ -3,6 +3,7 @@
 package store
 
 import (
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
@@ -144,6 +145,8 @@ type End struct {
 	Records []Rejection // the invalid ones that have caused a failure; they are not resent alone
 	Once    bool        // repeating its deliveries would duplicate data
 	Final   bool        // a job's run is not retried
+
+	Rejection *base.Rejection // the parts of Error, if that is a rejection
 }
 
 // The values of [Intent.State].

@@ -29,8 +29,13 @@ var (
 	// sqliteDataErrors are SQLITE_TOOBIG, SQLITE_CONSTRAINT and SQLITE_MISMATCH.
 	sqliteDataErrors = []int{18, 19, 20}
 
-	codeByConstraint = map[string]string{
-		"unique": "duplicate_key", "foreign_key": "reference_missing", "not_null": "null_rejected", "check": "check_failed",
+	// The parameter of these reasons is the database's message.
+	valueRejected      = reject.Reason{Code: "value_rejected", Text: "{reason}"}
+	reasonByConstraint = map[string]reject.Reason{
+		"unique":      {Code: "duplicate_key", Text: "{reason}"},
+		"foreign_key": {Code: "reference_missing", Text: "{reason}"},
+		"not_null":    {Code: "null_rejected", Text: "{reason}"},
+		"check":       {Code: "check_failed", Text: "{reason}"},
 	}
 )
 
@@ -98,7 +103,7 @@ func rejection(driver string, err error) *reject.Error {
 		return nil
 	}
 	text := strings.Replace(e.Message, fmt.Sprintf(" (row at index %s)", value.String(f.row)), "", 1)
-	return reject.Reason{Code: cmp.Or(codeByConstraint[f.constraint], "value_rejected"), Text: text}.New()
+	return cmp.Or(reasonByConstraint[f.constraint], valueRejected).New("reason", text)
 }
 
 // checkKey rejects a row whose key would not identify it.
