@@ -66,7 +66,12 @@ func (n Short) Mul(m Short) (Short, bool) {
 }
 
 // Div gives n÷m with exactly scale places, rounded half to even.
-func (n Short) Div(m Short, scale int) (Short, bool) {
+func (n Short) Div(m Short, scale int) (Short, bool) { return n.divide(m, scale, false) }
+
+// DivHalfUp is like [Short.Div], but rounds half away from zero.
+func (n Short) DivHalfUp(m Short, scale int) (Short, bool) { return n.divide(m, scale, true) }
+
+func (n Short) divide(m Short, scale int, isHalfUp bool) (Short, bool) {
 	shift := scale + m.places - n.places
 	hi, lo, negative := scaled(n.coef, max(0, shift))
 	over, by, _ := scaled(m.coef, max(0, -shift))
@@ -77,7 +82,7 @@ func (n Short) Div(m Short, scale int) (Short, bool) {
 	if q > math.MaxInt64 { // rounded up, the largest one would be 0
 		return Short{}, false
 	}
-	if half := by - rest; rest > half || rest == half && q%2 == 1 {
+	if half := by - rest; rest > half || rest == half && (isHalfUp || q%2 == 1) {
 		q++
 	}
 	coef, ok := signed(0, q, negative != (m.coef < 0))

@@ -63,7 +63,8 @@ func Divide(a, b string, places int) (string, error) {
 	if b == "1" && places >= 0 && len(a) <= maxOperandLength && isCanonical(a, '.') {
 		return round(a, places), nil
 	}
-	return calculate(a, b, func(x, y exact.Decimal) exact.Decimal { return x.DivRound(y, int32(places)) })
+	short := func(x, y decimal.Short) (decimal.Short, bool) { return x.DivHalfUp(y, places) }
+	return exactly(a, b, short, func(x, y exact.Decimal) exact.Decimal { return x.DivRound(y, int32(places)) })
 }
 
 // round rounds a result of parseNumber half away from zero.

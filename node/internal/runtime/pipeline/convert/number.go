@@ -62,20 +62,12 @@ func numberConverter(o *options, isInteger bool) Converter {
 		case err != nil:
 			return converted{}, err
 		case o.As == "number":
-			return converted{literal: numberOf(number)}, nil
+			return converted{literal: value.NumberOf(number)}, nil
 		case o.As == "comma":
 			number = strings.Replace(number, ".", ",", 1)
 		}
 		return converted{text: number}, nil
 	}))
-}
-
-// numberOf spares a short number with trailing zeros the conversion to a float.
-func numberOf(number string) value.Number {
-	if len(number) <= exactDigits {
-		number = trimZeros(number)
-	}
-	return value.NumberOf(number)
 }
 
 func (o *options) readNumber(word string, from origin) (string, error) {

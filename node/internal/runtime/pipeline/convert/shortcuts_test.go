@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"signalbox.internal/build/testkit"
+
+	exact "github.com/shopspring/decimal"
 )
 
 // variants returns some words, each with up to two characters replaced, inserted or removed.
@@ -67,5 +69,20 @@ func TestUsualDatesAgreeWithTheGeneralReaders(t *testing.T) {
 	}
 	if min(clocks, days, splits) == 0 {
 		t.Errorf("%d times, %d days and %d of both took the shortcuts", clocks, days, splits)
+	}
+}
+
+func TestShortQuotientsEqualLongOnes(t *testing.T) {
+	numbers := strings.Fields("1 -1 2 -8 7 0.5 -0.005 2.50 0.001 1249.995 -3.14159 999999999999999999 0.00000000000000001")
+	for _, a := range append(numbers, "0", "0.00") {
+		for _, b := range numbers {
+			for places := -2; places < 22; places++ {
+				got, err := Divide(a, b, places)
+				want, _ := calculate(a, b, func(x, y exact.Decimal) exact.Decimal { return x.DivRound(y, int32(places)) })
+				if got != want || err != nil {
+					t.Errorf("%s / %s with %d places: got %s, %v; want %s", a, b, places, got, err, want)
+				}
+			}
+		}
 	}
 }
