@@ -38,11 +38,15 @@ func (o *Fields) Object() Expr {
 		keys[i] = strconv.Quote(name) + ": " + o.values[i].Key
 	}
 	return Expr{Key: "{" + strings.Join(keys, ", ") + "}", eval: func(f *frame) (any, error) {
-		values := make([]any, len(operands))
-		if err := fill(values, operands, f); err != nil {
-			return nil, err
+		object, values := shape.Blank()
+		for i, operand := range operands {
+			v, err := f.hold(operand)
+			if err != nil {
+				return nil, err
+			}
+			values[shape.Place(i)] = v
 		}
-		return shape.New(values), nil
+		return object, nil
 	}}
 }
 

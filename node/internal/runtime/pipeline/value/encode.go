@@ -1,8 +1,10 @@
 package value
 
 import (
+	"encoding/binary"
 	"encoding/json/jsontext"
 	"encoding/json/v2"
+	"math/bits"
 	"strconv"
 	"unicode/utf8"
 )
@@ -71,15 +73,29 @@ var verbatim = func() (marks [256]bool) {
 	return marks
 }()
 
+// verbatimPrefix returns the number of such bytes with which a text starts. It examines eight at a time.
+func verbatimPrefix(s string) int {
+	const ones, highBits = 0x0101010101010101, 0x8080808080808080
+	i := 0
+	for ; i+8 <= len(s); i += 8 {
+		word := binary.LittleEndian.Uint64([]byte(s[i : i+8]))
+		// A subtraction sets the high bit of the first byte that is below a space, a quote or a backslash.
+		marks := word | (word - ' '*ones) | ((word ^ '"'*ones) - ones) | ((word ^ '\\'*ones) - ones)
+		if marks &= highBits; marks != 0 {
+			return i + bits.TrailingZeros64(marks)/8
+		}
+	}
+	for i < len(s) && verbatim[s[i]] {
+		i++
+	}
+	return i
+}
+
 // AppendString appends the JSON of a text. An unpaired surrogate is escaped, and any other invalid byte becomes U+FFFD.
 func AppendString(out []byte, s string) []byte {
 	out = append(out, '"')
 	from := 0
-	for i := 0; i < len(s); {
-		if verbatim[s[i]] {
-			i++
-			continue
-		}
+	for i := verbatimPrefix(s); i < len(s); i += verbatimPrefix(s[i:]) {
 		r, size := DecodeRune(s[i:])
 		if r < utf8.RuneSelf || isSurrogate(r) || size == 1 {
 			out = appendEscaped(append(out, s[from:i]...), r)

@@ -120,7 +120,7 @@ func (s *Shape) Labels() (labels []string, sorted []int) {
 // New returns an object with a value for each key that was given to [NewShape]. It retains the slice.
 func (s *Shape) New(values []any) *Object {
 	if s.places == nil {
-		return &Object{shape: s, values: values}
+		return s.InOrder(values)
 	}
 	placed := make([]any, len(s.keys))
 	for i, v := range values {
@@ -129,8 +129,16 @@ func (s *Shape) New(values []any) *Object {
 	return &Object{shape: s, values: placed}
 }
 
+// Place returns the index in [Shape.Keys] of a key that was given to [NewShape].
+func (s *Shape) Place(given int) int {
+	if s.places == nil {
+		return given
+	}
+	return s.places[given]
+}
+
 // InOrder is like [Shape.New] for a value for each of [Shape.Keys].
-func (s *Shape) InOrder(values []any) *Object { return &Object{shape: s, values: values} }
+func (s *Shape) InOrder(values []any) *Object { return &Object{shape: s, values: slices.Clip(values)} }
 
 func (s *Shape) with(key string) *Shape {
 	if known := s.extended.Load(); known != nil && known.key == key {
@@ -145,8 +153,10 @@ func (s *Shape) with(key string) *Shape {
 // must not be used as a value.
 type Object struct {
 	shape  *Shape
-	values []any
-	hidden any // see Attach
+	values []any // its spare capacity belongs to the first copy that adds a key
+	hidden *any  // see Attach
+
+	isExtended atomic.Bool // such a copy exists
 }
 
 // Of returns an object for alternating keys and values. The values pass through [From].
@@ -174,7 +184,7 @@ func (o *Object) Values() []any {
 	if o == nil {
 		return nil
 	}
-	return o.values
+	return slices.Clip(o.values)
 }
 
 // Len returns the number of keys.
@@ -209,32 +219,50 @@ func (o *Object) All() iter.Seq2[string, any] {
 }
 
 // Attach returns a copy with an attachment, which JSON omits. [Object.With] and [Object.Merge] retain it.
-func (o *Object) Attach(attachment any) *Object { return &Object{o.Shape(), o.Values(), attachment} }
+func (o *Object) Attach(attachment any) *Object {
+	return &Object{shape: o.Shape(), values: o.Values(), hidden: &attachment}
+}
 
 // Attachment returns what was passed to [Object.Attach], or nil.
 func (o *Object) Attachment() any {
-	if o == nil {
+	if o == nil || o.hidden == nil {
 		return nil
 	}
-	return o.hidden
+	return *o.hidden
 }
 
 // With returns a copy in which a key has a value.
 func (o *Object) With(key string, v any) *Object {
-	values := append(make([]any, 0, o.Len()+1), o.Values()...)
+	var changed *Object
 	if i := o.Shape().Index(key); i >= 0 {
-		values[i] = v
-		return &Object{o.shape, values, o.hidden}
+		changed = o.shape.InOrder(slices.Clone(o.values))
+		changed.values[i] = v
+	} else if shape := o.Shape().with(key); shape.places != nil {
+		changed = shape.New(append(o.Values(), v))
+	} else {
+		changed = &Object{shape: shape, values: append(o.extensible(), v)}
 	}
-	extended := o.Shape().with(key).New(append(values, v))
-	extended.hidden = o.Attachment()
-	return extended
+	if o != nil {
+		changed.hidden = o.hidden
+	}
+	return changed
+}
+
+// extensible returns the values with room for more, so that successive steps add their fields without copying the others.
+func (o *Object) extensible() []any {
+	const spare = 4
+	if o != nil && len(o.values) < cap(o.values) && !o.isExtended.Swap(true) {
+		return o.values
+	}
+	return append(make([]any, 0, o.Len()+spare), o.Values()...)
 }
 
 // Merge returns a copy that also has the keys of other, whose values prevail.
 func (o *Object) Merge(other *Object) *Object {
 	merged := NewShape(slices.Concat(o.Keys(), other.Keys())...).New(slices.Concat(o.Values(), other.Values()))
-	merged.hidden = cmp.Or(other.Attachment(), o.Attachment())
+	if attachment := cmp.Or(other.Attachment(), o.Attachment()); attachment != nil {
+		return merged.Attach(attachment)
+	}
 	return merged
 }
 

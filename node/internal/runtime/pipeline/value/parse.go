@@ -30,6 +30,9 @@ type Parser struct {
 	keys   []string // a stack, with those of the objects that are being read
 	values []any
 	shapes Shapes
+	boxes  Boxes
+
+	members []string // see ParseMembers
 
 	// RepeatedKeys counts the objects so far that have repeated a key.
 	RepeatedKeys int
@@ -52,22 +55,36 @@ func (p *Parser) ParseValid(text string) any {
 	return p.value()
 }
 
+// ParseMembers is like [Parser.ParseValid]. For an object, it also returns the JSON of each value, which the next call
+// overwrites. That is nil if a key has an escape, is repeated, or changes its place.
+func (p *Parser) ParseMembers(text string) (v any, members []string) {
+	p.text, p.at, p.members = text, 0, p.members[:0]
+	if p.next() != '{' {
+		return p.value(), nil
+	}
+	o := p.object(true)
+	if o.shape.places != nil || len(p.members) != o.Len() {
+		return o, nil
+	}
+	return o, p.members
+}
+
 // next skips white space and separators, and returns the next byte.
 func (p *Parser) next() byte {
-	for {
-		if b := p.text[p.at]; b > ' ' && b != ',' && b != ':' {
+	for at := p.at; ; at++ {
+		if b := p.text[at]; b > ' ' && b != ',' && b != ':' {
+			p.at = at
 			return b
 		}
-		p.at++
 	}
 }
 
 func (p *Parser) value() any {
 	switch p.next() {
 	case '"':
-		return p.string()
+		return p.boxes.Text(p.string())
 	case '{':
-		return p.object()
+		return p.object(false)
 	case '[':
 		return p.list()
 	case 't':
@@ -85,11 +102,12 @@ func (p *Parser) value() any {
 	if strings.HasPrefix(p.text[p.at:], "-I") {
 		return p.extension()
 	}
-	start := p.at
-	for p.at < len(p.text) && isNumberPart(p.text[p.at]) {
-		p.at++
+	start, end := p.at, p.at
+	for end < len(p.text) && isNumberPart(p.text[end]) {
+		end++
 	}
-	return NumberOf(p.text[start:p.at])
+	p.at = end
+	return p.boxes.Number(NumberOf(p.text[start:end]))
 }
 
 // extension reads what a script sends in addition to JSON.
@@ -112,20 +130,33 @@ func isNumberPart(b byte) bool {
 	return b-'0' <= 9 || b == '.' || b == '-' || b == '+' || b|0x20 == 'e'
 }
 
-func (p *Parser) object() *Object {
+// object reads an object. With isSplit, it adds to members the values whose keys have no escape.
+func (p *Parser) object(isSplit bool) *Object {
 	firstKey, firstValue := len(p.keys), len(p.values)
 	for p.at++; p.next() != '}'; {
-		p.keys = append(p.keys, p.string())
+		keyStart := p.at
+		key := p.string()
+		isVerbatim := key == p.text[keyStart+1:p.at-1]
+		p.next()
+		start := p.at
+		p.keys = append(p.keys, key)
 		v := p.value()
 		p.values = append(p.values, v)
+		if isSplit && isVerbatim {
+			p.members = append(p.members, p.text[start:p.at])
+		}
 	}
 	p.at++
 	shape := p.shapes.Of(p.keys[firstKey:])
 	if len(shape.keys) < len(p.keys)-firstKey {
 		p.RepeatedKeys++
 	}
-	p.keys = p.keys[:firstKey]
-	return shape.New(p.pop(firstValue))
+	o, values := shape.Blank()
+	for i, v := range p.values[firstValue:] {
+		values[shape.Place(i)] = v
+	}
+	p.keys, p.values = p.keys[:firstKey], p.values[:firstValue]
+	return o
 }
 
 func (p *Parser) list() []any {
@@ -135,10 +166,6 @@ func (p *Parser) list() []any {
 		p.values = append(p.values, v)
 	}
 	p.at++
-	return p.pop(first)
-}
-
-func (p *Parser) pop(first int) []any {
 	values := make([]any, len(p.values)-first)
 	copy(values, p.values[first:])
 	p.values = p.values[:first]
@@ -146,20 +173,19 @@ func (p *Parser) pop(first int) []any {
 }
 
 func (p *Parser) string() string {
-	start, isPlain := p.at+1, true
-	for p.at++; p.text[p.at] != '"'; p.at++ {
-		if b := p.text[p.at]; !verbatim[b] {
-			isPlain = false
-			if b == '\\' {
-				p.at++
-			}
+	text, start := p.text, p.at+1
+	end := start + verbatimPrefix(text[start:])
+	isPlain := text[end] == '"'
+	for ; text[end] != '"'; end++ {
+		if text[end] == '\\' {
+			end++
 		}
 	}
-	p.at++
+	p.at = end + 1
 	if isPlain {
-		return p.text[start : p.at-1]
+		return text[start:end]
 	}
-	return unescape(p.text[start : p.at-1])
+	return unescape(text[start:end])
 }
 
 func unescape(raw string) string {

@@ -21,12 +21,16 @@ func Size(v any, limit int) int {
 
 func sizeOfAll(values []any, size, limit int) int {
 	for _, v := range values {
-		if text, isText := v.(string); isText {
-			size += SlotSize + len(text)
-		} else if size <= limit {
+		switch typed := v.(type) {
+		case string:
+			size += SlotSize + len(typed)
+		case Number:
+			size += SlotSize + len(typed)
+		default:
+			if size > limit {
+				return size
+			}
 			size += Size(v, limit-size)
-		} else {
-			break
 		}
 	}
 	return size

@@ -1,6 +1,9 @@
 package value_test
 
 import (
+	"runtime"
+	"slices"
+	"strings"
 	"testing"
 
 	"signalbox.internal/node/internal/runtime/pipeline/value"
@@ -61,6 +64,47 @@ func TestShortLiteralsAreWrittenAsTheirFloats(t *testing.T) {
 			literal = sign + literal
 			if got, want := value.NumberOf(literal), value.Float(value.Number(literal).Float()); got != want {
 				t.Errorf("%s: got %s; want %s", literal, got, want)
+			}
+		}
+	}
+}
+
+func TestCopiesDoNotShareAddedFields(t *testing.T) {
+	base := value.Of("a", "1").With("b", "2")
+	first, second := base.With("c", "3"), base.With("c", "4")
+	third, attached := first.With("d", "5"), first.Attach(true).With("d", "6")
+	_ = append(first.Values(), "7")
+	got := value.JSON([]any{base, first, second, third.With("0", "8"), attached, first.With("a", "9"), third})
+	const want = `[{"a":"1","b":"2"},{"a":"1","b":"2","c":"3"},{"a":"1","b":"2","c":"4"},{"0":"8","a":"1","b":"2","c":"3","d":"5"},` +
+		`{"a":"1","b":"2","c":"3","d":"6"},{"a":"9","b":"2","c":"3"},{"a":"1","b":"2","c":"3","d":"5"}]`
+	if got != want {
+		t.Errorf("got %s; want %s", got, want)
+	}
+}
+
+func TestBoxesEqualPlainValues(t *testing.T) {
+	var boxes value.Boxes
+	var got, want []any
+	for i := range 100 {
+		text := strings.Repeat("7", i)
+		got, want = append(got, boxes.Text(text), boxes.Number(value.Number(text))), append(want, strings.Clone(text), value.Number(text))
+	}
+	runtime.GC()
+	if !slices.Equal(got, want) {
+		t.Errorf("got %#v; want %#v", got, want)
+	}
+}
+
+func TestEachByteIsEscapedAtEachPlace(t *testing.T) {
+	const padding = "abcdefghijklmnopq"
+	for r := range rune(0x100) {
+		alone := strings.TrimSuffix(value.JSON(string(r))[1:], `"`)
+		for i := range len(padding) {
+			text := padding[:i] + string(r) + padding[i:]
+			got := value.JSON(text)
+			parsed, err := value.Parse([]byte(got))
+			if want := `"` + padding[:i] + alone + padding[i:] + `"`; got != want || parsed != text {
+				t.Fatalf("%q is written as %s, and read as %q, %v; want %s", text, got, parsed, err, want)
 			}
 		}
 	}
