@@ -240,7 +240,7 @@ func (r *Rules) convert(format *Format, record records.Record, schema json.RawMe
 	if row, ok := record.Value.(*records.TextRow); ok && len(schema) > 0 {
 		record.Value = row.Object()
 	}
-	value, violations := r.Record(record.Value, schema, record.Delimiter)
+	value, violations := r.Record(valueOf(record), schema, record.Delimiter)
 	if format.Complete != nil {
 		format.Complete(r.Shape(schema).Item(), value)
 	}

@@ -2,6 +2,7 @@ package payload
 
 import (
 	"bytes"
+	"encoding/json"
 	"fmt"
 	"io"
 
@@ -22,6 +23,14 @@ func (r *Rules) RecordOptions() records.Options {
 	return o
 }
 
+// valueOf returns the value of a record in a type that package ordered encodes.
+func valueOf(record records.Record) any {
+	if text, ok := record.Value.(records.JSONText); ok {
+		return json.RawMessage(text)
+	}
+	return record.Value
+}
+
 // readList reads all records of a body.
 func (r *Rules) readList(f *Format, body []byte, m Media) (*library.CSVTable, error) {
 	table := &library.CSVTable{Rows: []any{}}
@@ -31,7 +40,7 @@ func (r *Rules) readList(f *Format, body []byte, m Media) (*library.CSVTable, er
 	}
 	defer release()
 	_, err = r.scan(reader, func(record records.Record) {
-		table.Rows, table.Lines = append(table.Rows, record.Value), append(table.Lines, record.Line)
+		table.Rows, table.Lines = append(table.Rows, valueOf(record)), append(table.Lines, record.Line)
 	})
 	if sheet, ok := reader.(*records.Sheet); ok {
 		table.HeaderLine, table.Columns = sheet.HeaderLine(), sheet.Columns()

@@ -54,9 +54,9 @@ func (a *array) Next() (Record, error) {
 	if size > a.window.limit {
 		return Record{}, recordTooLarge(r.Line, a.window.limit, "")
 	}
-	value, _ := r.Value.(json.RawMessage)
-	r = checked(r)
-	if err := checkDepth(value); err != nil {
+	text, _ := r.Value.(JSONText)
+	r.checkEncoding()
+	if err := checkDepth(string(text)); err != nil {
 		r.Value, r.Err = nil, err
 	}
 	return r, nil
@@ -79,7 +79,8 @@ func (a *array) element() (_ Record, end int64, _ error) {
 	if err := a.decoder.Decode(&value); err != nil {
 		return Record{}, 0, a.failure(err)
 	}
-	return Record{Raw: string(value), Value: value}, a.offset(), nil
+	text := string(value)
+	return Record{Raw: text, Value: JSONText(text)}, a.offset(), nil
 }
 
 func (a *array) token() (json.Token, error) {

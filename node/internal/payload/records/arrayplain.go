@@ -33,7 +33,7 @@ func (a *array) plainElement() (r Record, end int64) {
 		if !gjson.Valid(r.Raw) {
 			return r, 0
 		}
-		r.Value = json.RawMessage(r.Raw)
+		r.Value = JSONText(r.Raw)
 	}
 	a.hasElement = true
 	return r, a.window.start + int64(length)

@@ -25,9 +25,11 @@ func (t table) Columns() []string { return t.stream.Columns() }
 // Next implements [Reader].
 func (t table) Next() (Record, error) {
 	row, err := t.stream.Next()
-	return t.record(row), err
+	return t.record(&row), err
 }
 
-func (t table) record(row library.CSVRow) Record {
-	return checked(Record{Line: row.Line, Raw: row.Text, Value: row.Value, Err: row.Err, Delimiter: t.stream.Delimiter()})
+func (t table) record(row *library.CSVRow) (r Record) {
+	r.Line, r.Raw, r.Value, r.Err, r.Delimiter = row.Line, row.Text, row.Value, row.Err, t.stream.Delimiter()
+	r.checkEncoding()
+	return r
 }

@@ -108,7 +108,8 @@ func (l *lines) Next() (Record, error) {
 		if l.line <= l.skip || len(bytes.TrimSpace(l.scanner.Bytes())) == 0 {
 			continue
 		}
-		r := checked(Record{Line: l.line, Raw: l.scanner.Text()})
+		r := Record{Line: l.line, Raw: l.scanner.Text()}
+		r.checkEncoding()
 		if r.Err == nil && (l.ignore == nil || !l.ignore(r.Raw)) {
 			r.Value, r.Err = l.parse(r.Raw)
 		}
@@ -130,20 +131,19 @@ func (l *lines) tooLarge(line int) error {
 	return recordTooLarge(line, l.limit, l.advice)
 }
 
-func checkDepth(value json.RawMessage) error {
-	if len(value) <= ordered.MaxDepth {
+func checkDepth(text string) error {
+	if len(text) <= ordered.MaxDepth {
 		return nil
 	}
-	return library.CheckDepth(value, 0)
+	return library.CheckDepth([]byte(text), 0)
 }
 
 func parseJSON(text string) (any, error) {
-	value := json.RawMessage(text)
-	if err := checkDepth(value); err != nil {
+	if err := checkDepth(text); err != nil {
 		return nil, err
 	}
-	if !gjson.ValidBytes(value) {
-		return nil, fmt.Errorf("the line is not one JSON value: %w", json.Unmarshal(value, new(any)))
+	if !gjson.Valid(text) {
+		return nil, fmt.Errorf("the line is not one JSON value: %w", json.Unmarshal([]byte(text), new(any)))
 	}
-	return value, nil
+	return JSONText(text), nil
 }

@@ -29,7 +29,7 @@ type Record struct {
 
 	Line int    // where it starts, from 1; the row number in a sheet
 	Raw  string // its text in the file
-	// Value is a *library.Object, *TextRow, []any, []string, string, hl7.Message or json.RawMessage; nil if Err is set.
+	// Value is a *library.Object, *TextRow, []any, []string, string, hl7.Message or [JSONText]; nil if Err is set.
 	Value any
 	Err   error // why the record cannot be read; the records after it can
 
@@ -37,6 +37,12 @@ type Record struct {
 
 	Delimiter rune // of a CSV table
 }
+
+// JSONText is valid JSON. Unlike a json.RawMessage, it shares the memory of [Record.Raw].
+type JSONText string
+
+// MarshalJSON implements json.Marshaler.
+func (t JSONText) MarshalJSON() ([]byte, error) { return []byte(t), nil }
 
 // Reader yields the records of one document.
 type Reader interface {
@@ -101,12 +107,11 @@ func recordTooLarge(line, limit int, advice string) error {
 
 var errEncoding = errors.New("the text is not valid in its character set; set file.charset, for example to windows-1252")
 
-// checked marks a record whose text was not decoded correctly.
-func checked(r Record) Record {
+// checkEncoding marks a record whose text was not decoded correctly.
+func (r *Record) checkEncoding() {
 	if !utf8.ValidString(r.Raw) {
-		return Record{Line: r.Line, Raw: strings.ToValidUTF8(r.Raw, "\uFFFD"), Err: errEncoding, Delimiter: r.Delimiter}
+		*r = Record{Line: r.Line, Raw: strings.ToValidUTF8(r.Raw, "\uFFFD"), Err: errEncoding, Delimiter: r.Delimiter}
 	}
-	return r
 }
 
 // Reason returns the text of an error without the code that library errors start with.

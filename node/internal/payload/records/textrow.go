@@ -77,7 +77,7 @@ func (t *textTable) Next() (Record, error) {
 	if fields != nil {
 		row.Value = t.newRow(fields, len(row.Text))
 	}
-	return t.record(row), err
+	return t.record(&row), err
 }
 
 func (t *textTable) newRow(fields []string, size int) *TextRow {

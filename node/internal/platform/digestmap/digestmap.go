@@ -17,6 +17,7 @@ type Map[V any] struct {
 	buckets []bucket[V] // 1<<bits, once it has had an entry
 	bits    int
 	size    int
+	touched uint64 // see Prefetch
 }
 
 // bucket has two lists, so that a small value needs no padding.
@@ -28,13 +29,30 @@ type bucket[V any] struct {
 // Len returns the number of entries.
 func (m *Map[V]) Len() int { return m.size }
 
+// estimate predicts the place of a key from its remaining bits, so that few cache lines are read.
+func (m *Map[V]) estimate(key uint64) (*bucket[V], int) {
+	b := &m.buckets[key>>(64-m.bits)]
+	place, _ := bits.Mul64(key<<m.bits, uint64(len(b.keys)))
+	return b, int(place) //nolint:gosec // at most len(b.keys)
+}
+
+// Prefetch loads the places of some keys into the processor's cache. Those loads overlap, whereas each lookup would wait
+// for its own.
+func (m *Map[V]) Prefetch(keys []uint64) {
+	if m.size == 0 {
+		return
+	}
+	for _, key := range keys {
+		if b, i := m.estimate(key); i < len(b.keys) {
+			m.touched += b.keys[i] + b.keys[len(b.keys)-1]
+		}
+	}
+}
+
 // search returns the place that a key has, or would have. The map must have a bucket.
 func (m *Map[V]) search(key uint64) (b *bucket[V], i int, found bool) {
-	b = &m.buckets[key>>(64-m.bits)]
+	b, i = m.estimate(key)
 	keys := b.keys
-	// The remaining bits predict the place, so that few cache lines are read.
-	estimate, _ := bits.Mul64(key<<m.bits, uint64(len(keys)))
-	i = int(estimate) //nolint:gosec // at most len(keys)
 	for i > 0 && keys[i-1] >= key {
 		i--
 	}

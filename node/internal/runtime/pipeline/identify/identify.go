@@ -37,29 +37,42 @@ func (c *Counter) Total() int { return int(c.total) }
 // Values returns the ID of each value. The scope is empty for the source's records. The handle of a blob, which differs
 // in each attempt, counts as its bytes.
 func (c *Counter) Values(scope string, values []any) ([]string, error) {
-	ids, text := make([]string, len(values)), make([]byte, 0, idLength*len(values))
-	form := valueForm{digestOf: c.digestOfBlob}
-	for _, v := range values {
+	digests, form := make([]uint64, len(values)), valueForm{digestOf: c.digestOfBlob}
+	for i, v := range values {
 		c.scratch = form.append(c.start(scope), v, 0)
-		text = c.appendID(text)
+		digests[i] = digest(c.scratch)
 	}
-	all := string(text)
-	for i := range ids {
-		ids[i] = all[i*idLength : (i+1)*idLength]
-	}
-	return ids, form.err
+	return c.Count(digests), form.err
 }
 
 // JSON returns the ID of a value as a reader has encoded it, with the digits of its numbers.
 func (c *Counter) JSON(scope, text string) string {
-	return c.Form(scope, func(out []byte) []byte { return c.text.Append(out, text) })
+	c.scratch = c.text.Append(c.start(scope), text)
+	return c.Count([]uint64{digest(c.scratch)})[0]
 }
 
-// Form returns the ID of a value whose canonical form a function appends.
-func (c *Counter) Form(scope string, appendForm func(out []byte) []byte) string {
-	c.scratch = appendForm(c.start(scope))
-	var id [idLength]byte
-	return string(c.appendID(id[:0]))
+// Record returns the digest and the size of a record's canonical form, which a function appends. It does not count it.
+func (c *Counter) Record(appendForm func(out []byte) []byte) (sum uint64, size int) {
+	prefix := c.start("")
+	c.scratch = appendForm(prefix)
+	return digest(c.scratch), len(c.scratch) - len(prefix)
+}
+
+// Count counts the values with some digests, and returns their IDs.
+func (c *Counter) Count(digests []uint64) []string {
+	c.seen.Prefetch(digests)
+	text := c.scratch[:0]
+	for _, content := range digests {
+		var id [8]byte
+		binary.BigEndian.PutUint64(id[:], content+uint64(c.occurrence(content)))
+		text = base64.RawURLEncoding.AppendEncode(text, id[:])
+	}
+	c.scratch = text
+	ids, all := make([]string, len(digests)), string(text)
+	for i := range ids {
+		ids[i] = all[i*idLength : (i+1)*idLength]
+	}
+	return ids
 }
 
 // idLength is that of 8 bytes in unpadded base64url.
@@ -68,12 +81,9 @@ const idLength = 11
 // start returns the text that precedes a value's canonical form.
 func (c *Counter) start(scope string) []byte { return append(append(c.scratch[:0], scope...), 0) }
 
-// appendID appends the ID of the text in scratch.
-func (c *Counter) appendID(out []byte) []byte {
-	sum := sha256.Sum256(c.scratch)
-	content := binary.BigEndian.Uint64(sum[:])
-	binary.BigEndian.PutUint64(sum[:], content+uint64(c.occurrence(content)))
-	return base64.RawURLEncoding.AppendEncode(out, sum[:8])
+func digest(text []byte) uint64 {
+	sum := sha256.Sum256(text)
+	return binary.BigEndian.Uint64(sum[:])
 }
 
 // occurrence counts a value, and returns what distinguishes it from the equal ones before it.
@@ -96,9 +106,9 @@ func (c *Counter) digestOfBlob(id string) (string, error) {
 	if err != nil {
 		return id, nil //nolint:nilerr // see above
 	}
-	digest := sha256.New()
-	_, err = io.Copy(digest, content)
-	return hex.EncodeToString(digest.Sum(nil)), err
+	hash := sha256.New()
+	_, err = io.Copy(hash, content)
+	return hex.EncodeToString(hash.Sum(nil)), err
 }
 
 // Hash returns the SHA-256 of a text in hexadecimal.
@@ -157,9 +167,9 @@ func (f *valueForm) withoutHandle(v any) any {
 	if !ok || f.digestOf == nil {
 		return v
 	}
-	digest, err := f.digestOf(id)
+	sum, err := f.digestOf(id)
 	if err != nil {
 		f.err = err
 	}
-	return digest
+	return sum
 }

@@ -46,10 +46,19 @@ func FuzzCanonicalForm(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, first, second string) {
 		var c TextForm
-		for _, value := range []string{first, second, second} {
-			got := string(c.Append(nil, value))
-			if want := releasedForm(value, 0); got != want && json.Valid([]byte(value)) {
-				t.Errorf("%s: got %s; want %s", value, got, want)
+		var parser value.Parser
+		for _, text := range []string{first, second, second} {
+			got, want := string(c.Append(nil, text)), releasedForm(text, 0)
+			if !json.Valid([]byte(text)) {
+				continue
+			}
+			if got != want {
+				t.Errorf("%s: got %s; want %s", text, got, want)
+			}
+			if v, members := parser.ParseMembers(text); members != nil && text[0] == '{' {
+				if got := string(c.AppendMembers(nil, value.AsObject(v).Shape(), members)); got != want {
+					t.Errorf("the members of %s: got %s; want %s", text, got, want)
+				}
 			}
 		}
 	})

@@ -3,6 +3,8 @@ package identify
 import (
 	"slices"
 	"strings"
+
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 // maxScanDepth limits the levels of JSON that are inspected, because each one scans or copies its content again.
@@ -23,12 +25,29 @@ type canonicalField struct {
 }
 
 // Append appends the form of a valid JSON value.
-func (c *TextForm) Append(out []byte, value string) []byte {
-	if !isContainer(value, 0) {
-		return append(out, value...)
+func (c *TextForm) Append(out []byte, text string) []byte {
+	if !isContainer(text, 0) {
+		return append(out, text...)
 	}
-	out, _ = c.appendAt(out, value, 0, 0)
+	out, _ = c.appendAt(out, text, 0, 0)
 	return out
+}
+
+// AppendMembers is like [TextForm.Append] for an object that is already split. It needs the JSON of each value. The
+// keys must have had no escapes.
+func (c *TextForm) AppendMembers(out []byte, shape *value.Shape, members []string) []byte {
+	labels, sorted := shape.Labels()
+	out = append(out, '{')
+	for _, i := range sorted {
+		out = append(out, labels[i]...)
+		if isContainer(members[i], 0) {
+			out, _ = c.appendAt(out, members[i], 0, 1)
+		} else {
+			out = append(out, members[i]...)
+		}
+		out = append(out, ',')
+	}
+	return append(out, ')')
 }
 
 // appendAt appends the form of the value that starts at text[i], and returns its end.

@@ -55,6 +55,7 @@ type batcher struct {
 	input   *Input
 	decoder decoder
 	current *Batch
+	digests []uint64 // of its records
 	batches chan *Batch
 	err     error // valid once batches is closed
 }
@@ -121,17 +122,17 @@ func (r *batcher) place(ctx context.Context, d records.Document, record records.
 		r.current.Skipped++
 		return nil
 	}
-	if size := len(r.current.IDs); size == pipeline.BatchSize || r.current.bytes >= batchBytes {
+	if size := len(r.digests); size == pipeline.BatchSize || r.current.bytes >= batchBytes {
 		if err := r.send(ctx, d); err != nil {
 			return err
 		}
-		r.current = &Batch{Records: make([]any, 0, size), IDs: make([]string, 0, size), Lines: make([]int, 0, size)}
+		r.current = &Batch{Records: make([]any, 0, size), Lines: make([]int, 0, size)}
 	}
 	if err := r.add(record); err != nil {
 		return fmt.Errorf("line %d: %w", record.Line, err)
 	}
 	if kind == totalRow {
-		r.current.Totals = append(r.current.Totals, len(r.current.IDs)-1)
+		r.current.Totals = append(r.current.Totals, len(r.digests)-1)
 	}
 	return nil
 }
@@ -139,7 +140,7 @@ func (r *batcher) place(ctx context.Context, d records.Document, record records.
 // endOf describes how a document ends. Its last batch has its last record, if there is one.
 func endOf(file *records.File, d records.Document, last *Batch) string {
 	switch {
-	case len(last.IDs) == 0:
+	case len(last.Records) == 0:
 		return pipeline.EndEmpty
 	case slices.Contains([]string{payload.JSON, payload.JSONL, payload.XML, payload.XLSX}, d.Format):
 		return "" // its parser notices a truncation
@@ -160,15 +161,17 @@ func (r *batcher) add(record records.Record) error {
 			b.Errors = map[int]string{}
 		}
 		own := "line " + strconv.Itoa(record.Line)
-		b.Errors[len(b.IDs)] = strings.TrimLeft(strings.TrimPrefix(reason(decoded.damage), own), ",: ")
+		b.Errors[len(b.Records)] = strings.TrimLeft(strings.TrimPrefix(reason(decoded.damage), own), ",: ")
 	}
-	b.Records, b.IDs, b.Lines = append(b.Records, decoded.value), append(b.IDs, decoded.id), append(b.Lines, record.Line)
+	b.Records, b.Lines = append(b.Records, decoded.value), append(b.Lines, record.Line)
+	r.digests = append(r.digests, decoded.digest)
 	b.bytes += decoded.size + len(",")
 	return nil
 }
 
 func (r *batcher) send(ctx context.Context, d records.Document) error {
 	r.current.Entry, r.current.Columns = d.Entry, columnsOf(d)
+	r.current.IDs, r.digests = r.decoder.ids.Count(r.digests), r.digests[:0]
 	r.batches <- r.current
 	return ctx.Err()
 }

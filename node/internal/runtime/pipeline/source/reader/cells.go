@@ -18,8 +18,8 @@ import (
 // fields of an example. Each call overwrites the cells of the previous one.
 func rowReader(d records.Document, example records.Record) func(records.Record) footer.Row {
 	var names, cells []string
-	if text, ok := example.Value.(json.RawMessage); ok && d.Format == "jsonl" {
-		for name := range gjson.ParseBytes(text).Map() {
+	if _, ok := example.Value.(records.JSONText); ok && d.Format == "jsonl" {
+		for name := range gjson.Parse(example.Raw).Map() {
 			names = append(names, name)
 		}
 		slices.Sort(names)
@@ -64,8 +64,8 @@ func appendCells(cells []string, record records.Record, names []string) []string
 		}
 	case string:
 		add(v)
-	case json.RawMessage:
-		fields := gjson.ParseBytes(v).Map()
+	case records.JSONText:
+		fields := gjson.Parse(record.Raw).Map()
 		for _, name := range names {
 			add(fields[name].String())
 		}

@@ -20,9 +20,6 @@ import (
 	"signalbox.internal/node/library/ordered"
 )
 
-// blockCells is the number of cells that consecutive rows allocate together.
-const blockCells = 64
-
 var errExpanded = fmt.Errorf("together with the names of its fields, the record is larger than the limit of %d bytes; "+
 	"split it, or check source.format", maxExpanded)
 
@@ -34,7 +31,7 @@ type decoder struct {
 	form    identify.TextForm
 	shapes  value.Shapes
 	scratch []byte
-	cells   []any // the unused rest of a block
+	boxes   value.Boxes
 
 	document records.Document
 	columns  *value.Shape // of a CSV table; nil if the JSON of its rows is needed
@@ -42,7 +39,7 @@ type decoder struct {
 
 type decoded struct {
 	value  any
-	id     string
+	digest uint64
 	size   int   // of its JSON
 	damage error // why value has only the record's text
 }
@@ -71,7 +68,7 @@ func (d *decoder) decode(record records.Record) (decoded, error) {
 		if format := d.document.Format; format == payload.XML || format == payload.Fixed {
 			return d.texts(value.FromOrdered(v, &d.shapes))
 		}
-	case json.RawMessage:
+	case records.JSONText:
 		return d.json(record)
 	case hl7.Message:
 		text, err := v.MarshalJSON()
@@ -90,35 +87,21 @@ func (d *decoder) decode(record records.Record) (decoded, error) {
 }
 
 func (d *decoder) row(fields []string) *value.Object {
-	if len(d.cells) < len(fields) {
-		d.cells = make([]any, max(len(fields), blockCells))
-	}
-	values := d.cells[:len(fields):len(fields)]
-	d.cells = d.cells[len(fields):]
+	row, values := d.columns.Blank()
 	for i, field := range fields {
-		values[i] = field
+		values[d.columns.Place(i)] = d.boxes.Text(field)
 	}
-	return d.columns.New(values)
+	return row
 }
 
 // texts decodes a record that has only valid texts, and so needs no JSON for its ID.
 func (d *decoder) texts(record any) (decoded, error) {
-	id, size := d.identify(func(out []byte) []byte { return identify.AppendForm(out, record) })
+	digest, size := d.ids.Record(func(out []byte) []byte { return identify.AppendForm(out, record) })
 	beyond, _ := beyondForm(record, 0)
 	if size += beyond; size > maxExpanded {
 		return decoded{}, errExpanded
 	}
-	return decoded{value: record, id: id, size: size}, nil
-}
-
-// identify returns the ID and the size of the canonical form that a function appends.
-func (d *decoder) identify(appendForm func(out []byte) []byte) (id string, size int) {
-	id = d.ids.Form("", func(out []byte) []byte {
-		form := appendForm(out)
-		size = len(form) - len(out)
-		return form
-	})
-	return id, size
+	return decoded{value: record, digest: digest, size: size}, nil
 }
 
 // beyondForm returns by how much the JSON of a value is longer than its canonical form. It has a colon after each key,
@@ -155,21 +138,31 @@ func (d *decoder) tree(tree any) (_ decoded, err error) {
 func (d *decoder) json(record records.Record) (decoded, error) {
 	text := strings.TrimSpace(record.Raw)
 	d.parser.RepeatedKeys = 0
-	v := d.parser.ParseValid(text)
+	v, members := d.parser.ParseMembers(text)
 	if beyond, isDeep := beyondForm(v, 0); !isDeep && d.parser.RepeatedKeys == 0 {
-		id, size := d.identify(func(out []byte) []byte { return d.form.Append(out, text) })
-		return decoded{value: v, id: id, size: size + beyond}, nil
+		digest, size := d.ids.Record(func(out []byte) []byte {
+			if members == nil {
+				return d.form.Append(out, text)
+			}
+			return d.form.AppendMembers(out, value.AsObject(v).Shape(), members)
+		})
+		return decoded{value: v, digest: digest, size: size + beyond}, nil
 	}
 	if err := checkKeys(gjson.Parse(text), 0); err != nil {
 		return d.damaged(record, err)
 	}
 	var compact bytes.Buffer // the canonical form would retain the white space of deep levels
 	err := json.Compact(&compact, []byte(text))
-	return decoded{value: v, id: d.ids.JSON("", compact.String()), size: compact.Len()}, err
+	return decoded{value: v, digest: d.digestOf(compact.String()), size: compact.Len()}, err
 }
 
 func (d *decoder) compactJSON(text string) decoded {
-	return decoded{value: d.parser.ParseValid(text), id: d.ids.JSON("", text), size: len(text)}
+	return decoded{value: d.parser.ParseValid(text), digest: d.digestOf(text), size: len(text)}
+}
+
+func (d *decoder) digestOf(compact string) uint64 {
+	digest, _ := d.ids.Record(func(out []byte) []byte { return d.form.Append(out, compact) })
+	return digest
 }
 
 func (d *decoder) damaged(record records.Record, damage error) (decoded, error) {

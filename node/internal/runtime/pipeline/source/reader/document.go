@@ -41,5 +41,6 @@ func (d *document) Next() (records.Record, error) {
 	if value == nil {
 		return records.Record{}, io.EOF
 	}
-	return records.Record{Line: 1, Raw: string(value), Value: value}, nil
+	text := string(value)
+	return records.Record{Line: 1, Raw: text, Value: records.JSONText(text)}, nil
 }

@@ -2,7 +2,6 @@ package reader
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"strings"
 
@@ -32,13 +31,13 @@ func (in *Input) CheckNotation(ctx context.Context, columns []notation.Column) (
 }
 
 func (in *Input) examineFiles(ctx context.Context, columns []notation.Column) (Verdict, error) {
-	var check *notation.Check
+	var open unsettled
 	options := in.options
 	switch options.Format {
 	case payload.XML:
-		options.Ignore = func(raw string) bool { return isUnmarkedXML(check, raw) }
+		options.Ignore = open.isUnmarkedXML
 	case payload.JSON, payload.JSONL:
-		options.Ignore = func(raw string) bool { return isUnmarkedJSON(check, raw) }
+		options.Ignore = open.isUnmarkedJSON
 	}
 	file, err := records.Open(ctx, in.source, options)
 	if err != nil {
@@ -52,8 +51,8 @@ func (in *Input) examineFiles(ctx context.Context, columns []notation.Column) (V
 		if err != nil {
 			return verdict, err
 		}
-		check = notation.NewCheck(columns)
-		err = examine(ctx, d, check, &in.settings)
+		check := notation.NewCheck(columns)
+		err = examine(ctx, d, check, &open, &in.settings)
 		if _, unavailable := errors.AsType[*records.ReadError](err); unavailable || ctx.Err() != nil {
 			return verdict, err
 		}
@@ -69,10 +68,11 @@ func (in *Input) examineFiles(ctx context.Context, columns []notation.Column) (V
 }
 
 // examine passes the records of a document to a check, except for the lines below its table.
-func examine(ctx context.Context, d records.Document, check *notation.Check, settings *Settings) error {
+func examine(ctx context.Context, d records.Document, check *notation.Check, open *unsettled, settings *Settings) error {
 	rows := body{Document: d, skipLast: settings.SkipLast}
 	check.DelimiterIsSet = settings.Delimiter != "" && settings.Delimiter != "auto"
 	var current recordValues
+	open.update(check)
 	for number := 1; !check.Done(); number++ {
 		record, err := rows.Next()
 		if rows.ended() {
@@ -85,21 +85,22 @@ func examine(ctx context.Context, d records.Document, check *notation.Check, set
 			return ctx.Err()
 		}
 		check.CommaSeparated = check.CommaSeparated || isCommaSeparated(record)
-		if lacksEvidence(check, &record) {
+		if open.lacksEvidence(&record) {
 			continue
 		}
 		current.set(d.Format, record.Value)
 		check.Add(notation.Position{Record: number, Line: record.Line}, &current)
+		open.update(check)
 	}
 	return nil
 }
 
-func lacksEvidence(check *notation.Check, record *records.Record) bool {
+func (u *unsettled) lacksEvidence(record *records.Record) bool {
 	switch v := record.Value.(type) {
 	case *records.TextRow:
-		return isUnmarkedRow(check, v)
-	case json.RawMessage:
-		return isUnmarkedJSON(check, record.Raw)
+		return u.isUnmarkedRow(v)
+	case records.JSONText:
+		return u.isUnmarkedJSON(record.Raw)
 	}
 	return record.Value == nil && record.Err == nil // see [records.Options.Ignore]
 }

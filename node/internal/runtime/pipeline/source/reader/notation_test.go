@@ -22,6 +22,8 @@ func TestTheNotationCheckFindsEvidenceAmongIntegers(t *testing.T) {
 		{"jsonl", "qty", `{"qty": "VALUE"}`},
 		{"jsonl", "qty", `{"a": "qty", "old_qty": 1, "qty" : [1, "VALUE"]}`},
 		{"jsonl", "qty", `{"\u0071ty": "VALUE"}`},
+		{"jsonl", "qty", `{"a": "\u00e4", "qt\u0079": "VALUE"}`},
+		{"jsonl", "stück", `{"st\u00fcck": "VALUE"}`},
 		{"jsonl", "a/b", `{"a\/b": "VALUE"}`},
 		{"jsonl", "qty", `{"qty": {"#text": "VALUE"}}`},
 		{"jsonl", "value", `"VALUE"`},

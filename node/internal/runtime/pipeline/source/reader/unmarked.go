@@ -5,38 +5,79 @@ import (
 
 	"signalbox.internal/node/internal/payload/notation"
 	"signalbox.internal/node/internal/payload/records"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 // A column of integers or of JSON numbers never confirms a decimal mark, so its check reads the whole file. These
 // functions recognize by its text a record that has no evidence, which then need not be parsed. In doubt, they report
 // false.
 
-// isUnmarked reports whether hasNoMark holds for the name of each column that the check still examines. isTyped means
-// that the column has already had a JSON number with a fraction.
-func isUnmarked(check *notation.Check, hasNoMark func(name string, isTyped bool) bool) bool {
+// unsettled has the columns that a check still examines. The zero value recognizes no record.
+type unsettled struct {
+	columns      []unsettledColumn
+	areOnlyNames bool // of each, only the last name of its path matters
+}
+
+type unsettledColumn struct {
+	name    string
+	isTyped bool // it has already had a JSON number with a fraction
+}
+
+// update must follow each change of the check.
+func (u *unsettled) update(check *notation.Check) {
+	u.columns, u.areOnlyNames = u.columns[:0], false
 	for column, isTyped := range check.Unsettled() {
 		path := column.Path
 		if len(path) > 0 && path[len(path)-1] == "#text" {
 			path = path[:len(path)-1]
 		}
 		isWholeRecord := len(path) == 0 || len(path) == 1 && (path[0] == "value" || path[0] == "text") // see [recordValues.set]
-		if isWholeRecord || !notation.IsDecimalMark(column.Read) || len(column.Edits) > 0 || !hasNoMark(path[len(path)-1], isTyped) {
+		if isWholeRecord || !notation.IsDecimalMark(column.Read) || len(column.Edits) > 0 {
+			return
+		}
+		u.columns = append(u.columns, unsettledColumn{name: path[len(path)-1], isTyped: isTyped})
+	}
+	u.areOnlyNames = true
+}
+
+func (u *unsettled) all(hasNoMark func(unsettledColumn) bool) bool {
+	for _, column := range u.columns {
+		if !hasNoMark(column) {
 			return false
 		}
 	}
-	return true
+	return u.areOnlyNames
 }
 
-func isUnmarkedRow(check *notation.Check, row *records.TextRow) bool {
-	return isUnmarked(check, func(name string, _ bool) bool { return !strings.ContainsAny(row.Field(name), ".,") })
+func (u *unsettled) isUnmarkedRow(row *records.TextRow) bool {
+	return u.all(func(c unsettledColumn) bool {
+		text := row.Field(c.name)
+		return !strings.Contains(text, ".") && !strings.Contains(text, ",")
+	})
 }
 
-func isUnmarkedXML(check *notation.Check, raw string) bool {
-	return isUnmarked(check, func(name string, _ bool) bool { return hasNoMarkInXML(raw, name) })
+func (u *unsettled) isUnmarkedXML(raw string) bool {
+	return u.all(func(c unsettledColumn) bool { return hasNoMarkInXML(raw, c.name) })
 }
 
-func isUnmarkedJSON(check *notation.Check, raw string) bool {
-	return !strings.Contains(raw, `\u`) && isUnmarked(check, func(name string, isTyped bool) bool { return hasNoMarkInJSON(raw, name, isTyped) })
+func (u *unsettled) isUnmarkedJSON(raw string) bool {
+	return u.all(func(c unsettledColumn) bool {
+		return !mayEscape(raw, c.name) && hasNoMarkInJSON(raw, c.name, c.isTyped)
+	})
+}
+
+// mayEscape reports whether JSON may have a character of a name as an escape. Some senders escape all beyond ASCII.
+func mayEscape(raw, name string) bool {
+	for {
+		var found bool
+		if _, raw, found = strings.Cut(raw, `\u`); !found {
+			return false
+		}
+		isASCII := strings.HasPrefix(raw, "00") && len(raw) > 2 && raw[2] < '8'
+		if isASCII || !value.IsASCII(name) {
+			return true
+		}
+	}
 }
 
 // hasNoMarkInXML reports whether the elements or attributes with a name have neither a point nor a comma. raw has no

@@ -1,8 +1,6 @@
 package reader
 
 import (
-	"encoding/json"
-
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/payload/records"
 	"signalbox.internal/node/library/ordered"
@@ -13,8 +11,8 @@ type recordValues struct{ record any }
 
 // set selects a record, and gives its values the names that the integration sees.
 func (r *recordValues) set(format string, record any) {
-	if text, ok := record.(json.RawMessage); ok {
-		record, _ = ordered.Decode(text) //nolint:errcheck // the run rejects an invalid record
+	if text, ok := record.(records.JSONText); ok {
+		record, _ = ordered.Decode([]byte(text)) //nolint:errcheck // the run rejects an invalid record
 	}
 	switch v := record.(type) {
 	case *records.TextRow, *ordered.Object:
