@@ -102,3 +102,21 @@ func TestLargeGroupIsStreamed(t *testing.T) {
 		t.Errorf("got %d retained members, want %d and no source", len(large.Members), maxRetained)
 	}
 }
+
+func TestScatteredMembersAreReadInGroupOrder(t *testing.T) {
+	const groupCount, count = 70, 4200
+	padding := strings.Repeat("x", 3*aheadBytes/count)
+	records := make([]string, count)
+	for i := range records {
+		records[i] = fmt.Sprintf(`{"k":%d,"n":%d,"p":%q}`, i%groupCount, i, padding[:i*7919%len(padding)])
+	}
+	groups := slices.Concat(groupsOf(t, pipeline.Group{Rows: true}, itemsOf(records...))...)
+	if len(groups) != groupCount {
+		t.Fatalf("got %d groups, want %d", len(groups), groupCount)
+	}
+	for i, want := range records {
+		if got := value.JSON(groups[i%groupCount].Members[i/groupCount]); got != want {
+			t.Fatalf("got the member %.40s, want %.40s", got, want)
+		}
+	}
+}

@@ -4,8 +4,6 @@ import (
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/binary"
-	"io"
-	"slices"
 
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/store"
@@ -22,11 +20,9 @@ const (
 
 // reader returns the stored members by group.
 type reader struct {
-	stored  *memberStore
-	content *io.SectionReader
-	current int32  // the first group with unread members; its field first is the next of them
-	sum     uint64 // of the digests of the IDs that were read of the current group
-	header  header
+	ahead  readAhead
+	sum    uint64 // of the digests of the IDs that were read of the current group
+	header header
 
 	parser  value.Parser
 	members []member
@@ -35,8 +31,7 @@ type reader struct {
 
 // member is a stored record.
 type member struct {
-	index         int32 // in input order
-	isLast, large bool  // of its group
+	loaded
 
 	id             string
 	line, file     int
@@ -55,7 +50,7 @@ type part struct {
 }
 
 func newReader(blobs *service.Blobs, stored *memberStore, fields []pipeline.HeaderField) (*reader, error) {
-	r := &reader{stored: stored}
+	r := &reader{ahead: readAhead{stored: stored}}
 	if stored.writer == nil {
 		return r, nil
 	}
@@ -64,7 +59,7 @@ func newReader(blobs *service.Blobs, stored *memberStore, fields []pipeline.Head
 	if err != nil {
 		return nil, err
 	}
-	if r.content, err = blobs.Open(blob); err != nil {
+	if r.ahead.content, err = blobs.Open(blob); err != nil {
 		return nil, err
 	}
 	if r.header, err = newHeader(fields); err != nil {
@@ -73,11 +68,10 @@ func newReader(blobs *service.Blobs, stored *memberStore, fields []pipeline.Head
 	return r, nil
 }
 
-func (r *reader) hasUnread() bool { return r.current < r.stored.groups.length }
+func (r *reader) hasUnread() bool { return r.ahead.hasNext() }
 
 // read returns the next members, which are valid until the next call. Only the first part can continue a group.
 func (r *reader) read() (parts []part, err error) {
-	r.selectMembers()
 	if err := r.readText(); err != nil {
 		return nil, err
 	}
@@ -105,50 +99,30 @@ func (r *reader) read() (parts []part, err error) {
 	return parts, nil
 }
 
-// selectMembers takes the next members from the index.
-func (r *reader) selectMembers() {
-	r.members = r.members[:0]
-	for size := 0; r.hasUnread() && len(r.members) < batchMembers && size < batchBytes; {
-		group := r.stored.groups.at(r.current)
-		place := r.stored.places.at(group.first)
-		size += int(place.size)
-		r.members = append(r.members, member{index: group.first, isLast: group.first == group.last, large: group.isLarge()})
-		if group.first == group.last {
-			r.current++
-		}
-		group.first = place.next
-	}
-}
-
-// readText reads the selected members. Those that are adjacent in the input need only one read.
+// readText takes the members of the next batch.
 func (r *reader) readText() error {
-	r.text = r.text[:0]
-	for i := 0; i < len(r.members); i++ {
-		offset := r.stored.places.at(r.members[i].index).offset
-		for i+1 < len(r.members) && r.members[i+1].index == r.members[i].index+1 {
-			i++
-		}
-		start, length := len(r.text), int(r.stored.endOf(r.members[i].index)-offset)
-		r.text = slices.Grow(r.text, length)[:start+length]
-		if n, err := r.content.ReadAt(r.text[start:], offset); n < length {
+	r.members, r.text = r.members[:0], r.text[:0]
+	for size := 0; r.hasUnread() && len(r.members) < batchMembers && size < batchBytes; {
+		next, text, err := r.ahead.next()
+		if err != nil {
 			return err
 		}
+		r.members, r.text = append(r.members, member{loaded: next}), append(r.text, text...)
+		size += int(next.size)
 	}
 	return nil
 }
 
 // decode sets the fields of the member with which a text starts, and returns the rest.
 func (r *reader) decode(m *member, text string) (rest string, err error) {
-	place := r.stored.places.at(m.index)
-	end := r.stored.endOf(m.index) - place.offset
-	fields := value.AsList(r.parser.ParseValid(text[:place.size]))
+	fields := value.AsList(r.parser.ParseValid(text[:m.size]))
 	m.id, m.line, m.file = value.AsString(fields[storedID]), value.AsInt(fields[storedLine]), value.AsInt(fields[storedFile])
 	m.source, m.record = fields[storedSource], value.Or(fields[storedRecord], fields[storedSource])
 	if len(fields) > storedClaim {
 		m.claim = fields[storedClaim]
 	}
 	if fields[storedProblem] != value.Null {
-		err = value.Unmarshal([]byte(text[place.size:end]), &m.problem)
+		err = value.Unmarshal([]byte(text[m.size:m.length]), &m.problem)
 	}
-	return text[end:], err
+	return text[m.length:], err
 }
