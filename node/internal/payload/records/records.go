@@ -80,7 +80,7 @@ type Options struct {
 
 	Outline *Outline // is filled by the readers of JSON arrays and XML; can be nil
 	// Ignore, if set, selects by their text the lines, JSON objects and XML records that need no value. They are then not
-	// validated either. It gets no XML record with a comment, a CDATA section or a processing instruction.
+	// validated either. It gets no XML record with a comment or a processing instruction.
 	Ignore func(raw string) bool
 	// RowsInUse, if set, is the number of the latest [TextRow] values that remain valid. Their texts always do.
 	RowsInUse int

@@ -100,13 +100,22 @@ func (c *cursor) ignored(name string, ignore func(raw string) bool) (raw string)
 
 // mayHideEnd reports whether an end tag after some content may belong to that, instead of the element around it.
 func mayHideEnd(content, name string) bool {
-	for tag := range strings.SplitSeq(content, "<") {
+	for {
+		_, tag, found := strings.Cut(content, "<")
+		if !found {
+			return false
+		}
+		content = tag
+		if section, isCDATA := strings.CutPrefix(tag, "![CDATA["); isCDATA {
+			if _, content, found = strings.Cut(section, "]]>"); found {
+				continue
+			}
+		}
 		rest, hasName := strings.CutPrefix(tag, name)
 		if strings.HasPrefix(tag, "!") || strings.HasPrefix(tag, "?") || hasName && strings.IndexAny(rest, "> \t\r\n") == 0 {
 			return true
 		}
 	}
-	return false
 }
 
 // lookAhead returns the start of the window, with at least what the decoder has read.

@@ -18,6 +18,8 @@ func TestTheNotationCheckFindsEvidenceAmongIntegers(t *testing.T) {
 		{"xml", "qty", "<o><o a='1'></o><qty>VALUE</qty></o>"},
 		{"xml", "qty", "<o/><o><qty>VALUE</qty></o>"},
 		{"xml", "@qty", "<o qty='VALUE'><a/></o>"},
+		{"xml", "qty", "<o><a><![CDATA[</qty></o><o>]]></a><qty>VALUE</qty></o>"},
+		{"xml", "qty", "<o><a><![CDATA[<qty>1</qty>]]></a><qty><![CDATA[]]>VALUE</qty></o>"},
 		{"xml", "value", "<o>VALUE</o>"},
 		{"jsonl", "qty", `{"qty": "VALUE"}`},
 		{"jsonl", "qty", `{"a": "qty", "old_qty": 1, "qty" : [1, "VALUE"]}`},

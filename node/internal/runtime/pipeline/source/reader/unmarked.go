@@ -80,8 +80,8 @@ func mayEscape(raw, name string) bool {
 	}
 }
 
-// hasNoMarkInXML reports whether the elements or attributes with a name have neither a point nor a comma. raw has no
-// comment, CDATA section or processing instruction.
+// hasNoMarkInXML reports whether the elements or attributes with a name have neither a point nor a comma. A CDATA
+// section counts as a child.
 func hasNoMarkInXML(raw, name string) bool {
 	name, isAttribute := strings.CutPrefix(name, "@")
 	for name != "" {
