@@ -40,6 +40,9 @@ func (db *DB) WriteCursor(ctx context.Context, name string, fence odb.Lease, ent
 	if err := CheckCursor(name, entries); err != nil {
 		return err
 	}
+	if len(entries) == 1 && db.tryUpsertEntry(ctx, name, fence, entries[0]) {
+		return nil
+	}
 	return db.changeDurable(ctx, op, name, func(t *durableTx) error {
 		if err := t.checkFence(op, name, fence); err != nil {
 			return err
@@ -49,6 +52,25 @@ func (db *DB) WriteCursor(ctx context.Context, name string, fence odb.Lease, ent
 		}
 		return nil
 	})
+}
+
+// tryUpsertEntry stores an entry with one statement instead of a transaction of six, because an integration does so
+// before each request. If it returns false, the transaction must follow: that waits, retries or reports the cause.
+func (db *DB) tryUpsertEntry(ctx context.Context, name string, fence odb.Lease, e odb.CursorEntry) (stored bool) {
+	upsert := db.write.stmts[upsertFencedEntry]
+	if upsert == nil || len(e.Value) == 0 || replayOf(ctx) != nil || db.usable(ctx) != nil {
+		return false
+	}
+	db.finishMigration(ctx)
+	var changed int64
+	err := db.writeSlots.run(ctx, "write cursor", name, func() error {
+		result, err := upsert.ExecContext(ctx, name, e.Key, e.Value, fence.Name, fence.Holder, fence.Term, durableSchema)
+		if err == nil {
+			changed, err = result.RowsAffected()
+		}
+		return err
+	})
+	return err == nil && changed == 1
 }
 
 // putCursorEntry replaces or deletes an entry. An upsert leaves the index unchanged, so it writes fewer pages.

@@ -3,6 +3,7 @@ package sqldb
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -46,6 +47,28 @@ func fillDurable(t testing.TB, db *DB) {
 	runs := newRuns(0, rowsAtOnce+1, odb.WorkflowDone)
 	runs[0].Run.Step, runs[0].Events = "", [][]byte{nil}
 	changeRunsIn(t, db, runs)
+}
+
+func TestOneCursorEntryNeedsNoTransaction(t *testing.T) {
+	t.Parallel()
+	ctx, db := t.Context(), openDSN(t, "sqlite:"+newFile(t))
+	fence, err := db.TakeLease(ctx, "source", "first", time.Minute)
+	mustDo(t, err)
+	write := func(value string) error {
+		return db.WriteCursor(ctx, "c", fence, []odb.CursorEntry{{Key: "k", Value: []byte(value)}})
+	}
+	db.ran = func(s statement) { t.Errorf("a transaction ran the statement %d", s) }
+	mustDo(t, write("new"))
+	mustDo(t, write("replaced"))
+	db.ran, db.patience = nil, time.Millisecond
+	_, err = db.freeze(ctx, mark{Copy: "copy", To: "nowhere"})
+	mustDo(t, err)
+	if _, isFrozen := errors.AsType[*odb.Frozen](write("frozen")); !isFrozen {
+		t.Error("a frozen database did not reject the write")
+	}
+	if entries, err := db.ReadCursor(ctx, "c", "", 2); len(entries) != 1 || string(entries[0].Value) != "replaced" {
+		t.Errorf("got %q, %v", entries, err)
+	}
 }
 
 func TestDurableRestore(t *testing.T) {

@@ -129,13 +129,23 @@ func deadLetterTexts() map[statement]sqlText {
 }
 
 func cursorTexts() map[statement]sqlText {
-	insert := `INSERT INTO odb_cursor (name, entry, at_us, body) VALUES ` + list(4)
-	upsert := insert + ` ON CONFLICT (name, entry) DO UPDATE SET at_us = excluded.at_us, body = excluded.body`
+	const (
+		into    = `INSERT INTO odb_cursor (name, entry, at_us, body) `
+		replace = ` ON CONFLICT (name, entry) DO UPDATE SET at_us = excluded.at_us, body = excluded.body`
+		fence   = `SELECT term FROM odb_lease WHERE name = ? AND holder = ? AND term = ?`
+		// The checks of a transaction: its fence, readGate and the schema number. With EXISTS, SQLite would plan a join,
+		// and compile the statement again for each execution.
+		ifWritable = ` WHERE (` + fence + `) IS NOT NULL AND (SELECT id FROM odb_revision WHERE id = 2) IS NOT NULL
+			AND (SELECT MAX(version) FROM odb_schema) >= ?`
+	)
+	insert := into + `VALUES ` + list(4)
+	upsert := insert + replace
 	return map[statement]sqlText{
-		lockFence:         locking(`SELECT term FROM odb_lease WHERE name = ? AND holder = ? AND term = ?`),
+		lockFence:         locking(fence),
 		readCursor:        {all: `SELECT entry, body FROM odb_cursor WHERE name = ? AND entry > ? ORDER BY entry {LIMIT}`},
 		insertCursorEntry: {all: insert},
 		upsertCursorEntry: {by: map[string]string{"sqlite": upsert, "postgres": upsert}},
+		upsertFencedEntry: {by: map[string]string{"sqlite": into + `SELECT ?, ?, {NOW}, ?` + ifWritable + replace}},
 		deleteCursorEntry: {all: `DELETE FROM odb_cursor WHERE name = ? AND entry = ?`},
 		deleteCursor:      {all: `DELETE FROM odb_cursor WHERE name = ?`},
 		firstCursor:       {all: `SELECT MIN(name) FROM odb_cursor`},

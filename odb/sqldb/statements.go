@@ -274,6 +274,7 @@ const (
 	readCursor
 	insertCursorEntry
 	upsertCursorEntry
+	upsertFencedEntry
 	deleteCursorEntry
 	deleteCursor
 	firstCursor
