@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"encoding/json"
@@ -21,6 +22,7 @@ import (
 const (
 	markSize      = 8
 	maxTailBytes  = 2 << 10   // of the marks that each commit writes again
+	headerStep    = 512       // see [headerEntry]
 	maxChunkBytes = 256 << 10 // of the marks in one entry
 	maxUnsaved    = 10_000    // beyond it, only runs with unsaved marks or rejections stay in memory
 )
@@ -177,7 +179,7 @@ func (l *Ledger) saveWith(ctx context.Context, p *progress, write func(context.C
 	}
 	next.Allocated = max(next.Allocated, next.Chunks)
 	entries = append(entries, p.requestEntries(&next)...)
-	for batch := range slices.Chunk(append(entries, entryOf(headerID(p.key), next)), odb.MaxBatchBytes/odb.MaxCursorValue) {
+	for batch := range slices.Chunk(append(entries, headerEntry(p.key, &next)), odb.MaxBatchBytes/odb.MaxCursorValue) {
 		if err := write(ctx, cursor, batch); err != nil {
 			return err
 		}
@@ -188,6 +190,16 @@ func (l *Ledger) saveWith(ctx context.Context, p *progress, write func(context.C
 		p.request.wasMissed()
 	}
 	return nil
+}
+
+// headerEntry pads the header of a run that is adding marks, so that its size rarely changes. SQLite then overwrites
+// its pages in place, instead of freeing and allocating them, which writes three times as many.
+func headerEntry(key string, h *header) odb.CursorEntry {
+	entry := entryOf(headerID(key), h)
+	if !h.Done && h.hasMarks() {
+		entry.Value = append(entry.Value, bytes.Repeat([]byte(" "), headerStep-len(entry.Value)%headerStep)...)
+	}
+	return entry
 }
 
 // loadMarks returns the sorted IDs of each scope.
