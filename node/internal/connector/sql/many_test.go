@@ -50,12 +50,17 @@ func execMany(t *testing.T, db *database) {
 		r.fails(err, "row", "1", "(row at index 1)")
 		return nil
 	}), "reason", "aborted", "(row at index 1)")
+	r.ok(r.call(func(c *sdk.Ctx) error {
+		_, failure := c.SQLExecMany("db", insert, []params{row(1, "", 0)})
+		r.fails(failure, "constraint", "unique", "(row at index 0)")
+		return nil
+	}))
 	r.has("1 2 3")
 	manyTimes(t, r)
 	manyLikeExec(t, r)
 }
 
-// execMany stores every kind of value as exec does.
+// execMany stores every kind of value as exec does, alone and among other rows.
 func manyLikeExec(t *testing.T, r *rig) {
 	insert := r.sql("insert into TBL_both (id, name) values (:id, :name)")
 	r.ok(r.call(func(c *sdk.Ctx) error {
@@ -65,10 +70,13 @@ func manyLikeExec(t *testing.T, r *rig) {
 			rows = append(rows, params{"id": i, "name": json.RawMessage(value)})
 			_, err := c.SQLExec("db", insert, rows[i])
 			r.ok(err)
+			if n, err := c.SQLExecMany("db", insert, rows[i:]); n != 1 || err != nil {
+				t.Errorf("%s alone: %d rows, %v", value, n, err)
+			}
 		}
 		_, err := c.SQLExecMany("db", insert, rows)
 		r.ok(err)
-		different, err := c.SQLQuery("db", r.sql("select id from TBL_both group by id, name having count(*) <> 2"), nil)
+		different, err := c.SQLQuery("db", r.sql("select id from TBL_both group by id, name having count(*) <> 3"), nil)
 		if len(different) > 0 {
 			t.Errorf("these values are stored differently: %s", idsOf(different))
 		}

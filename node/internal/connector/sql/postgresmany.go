@@ -1,10 +1,12 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"encoding/hex"
 	"errors"
+	"slices"
 	"strconv"
 	"time"
 
@@ -16,7 +18,12 @@ import (
 // postgresMany sends all rows in one pipeline. on is the connection of a transaction, so the
 // unnamed prepared statement also works behind PgBouncer.
 func postgresMany(ctx context.Context, on execer, b bound, rows paramRows) (int64, error) {
-	return onPostgres(on, func(conn *pgx.Conn) (int64, error) { return pipeline(ctx, conn, b, rows) })
+	return onPostgres(on, func(conn *pgx.Conn) (int64, error) {
+		if rows.count == 1 && !slices.ContainsFunc(rows.row(0), needsType) {
+			return execTextRow(ctx, conn, b, rows.row(0))
+		}
+		return pipeline(ctx, conn, b, rows)
+	})
 }
 
 // onPostgres runs write on the driver's connection of a transaction.
@@ -36,7 +43,10 @@ func onPostgres(on execer, write func(*pgx.Conn) (int64, error)) (affected int64
 	return affected, err
 }
 
-var errUnknownConn = errors.New("the driver returned an unexpected connection type")
+var (
+	errUnknownConn = errors.New("the driver returned an unexpected connection type")
+	errNoParams    = errors.New("PostgreSQL does not accept parameters in this statement")
+)
 
 // prepareRow prepares the unnamed statement, and returns the encoder for its parameters.
 func prepareRow(ctx context.Context, conn *pgx.Conn, text string, width int) (*postgresParams, error) {
@@ -45,7 +55,7 @@ func prepareRow(ctx context.Context, conn *pgx.Conn, text string, width int) (*p
 		return nil, err
 	}
 	if len(statement.ParamOIDs) != width {
-		return nil, errors.New("PostgreSQL does not accept parameters in this statement")
+		return nil, errNoParams
 	}
 	return &postgresParams{types: conn.TypeMap(), oids: statement.ParamOIDs, text: make([]byte, 0, 1024)}, nil
 }
@@ -64,6 +74,50 @@ func pipeline(ctx context.Context, conn *pgx.Conn, b bound, rows paramRows) (aff
 		return 0, &rowError{done, err}
 	}
 	return affected, nil
+}
+
+// execTextRow is like [pipeline] for a row in which no value [needsType]. It sends the row together with the statement,
+// which saves a round trip.
+func execTextRow(ctx context.Context, conn *pgx.Conn, b bound, row []any) (affected int64, err error) {
+	params := postgresParams{text: make([]byte, 0, 256)}
+	if err := params.encode(row); err != nil {
+		return 0, &rowError{0, err}
+	}
+	p := conn.PgConn().StartPipeline(ctx)
+	defer func() { err = cmp.Or(err, p.Close()) }()
+	p.SendPrepare("", b.text, nil)
+	p.SendQueryPrepared("", params.values, params.formats, nil)
+	if err := p.Sync(); err != nil {
+		return 0, err
+	}
+	prepared, err := p.GetResults()
+	if err != nil {
+		return 0, err
+	}
+	if statement, ok := prepared.(*pgconn.StatementDescription); !ok || len(statement.ParamOIDs) != len(row) {
+		return 0, errNoParams
+	}
+	var tag pgconn.CommandTag
+	executed, err := p.GetResults()
+	if result, ok := executed.(*pgconn.ResultReader); ok {
+		tag, err = result.Close()
+	}
+	if err != nil {
+		return 0, &rowError{0, err}
+	}
+	return b.count(tag.RowsAffected()), nil
+}
+
+// needsType reports whether [postgresParams.encode] needs the type of a value's parameter.
+func needsType(value any) bool {
+	switch v := value.(type) {
+	case nil, bool, int64, decimal:
+		return false
+	case string:
+		_, isTime := zonedTime(v)
+		return isTime
+	}
+	return true
 }
 
 // queueRows adds an execution of the unnamed statement for each row. With a text, it prepares that statement first.
