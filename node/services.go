@@ -153,7 +153,7 @@ func (n *Node) openStores() {
 		Log:         n.log,
 		Snapshot:    func() *odb.Snapshot { return n.rec.Snapshot() },
 		ODBDown:     func() bool { _, err := n.rec.Health(); return err != nil },
-		Alone:       func() bool { return len(n.roster.Views()) <= 1 },
+		Alone:       func() bool { return n.roster.Size() <= 1 },
 	})
 	n.workflows = n.newWorkflows()
 }

@@ -55,6 +55,18 @@ func (r *Roster) Views() []View {
 	return out
 }
 
+// Size returns the number of [Roster.Views], without building them.
+func (r *Roster) Size() (n int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, m := range r.members {
+		if m.Removed.IsZero() {
+			n++
+		}
+	}
+	return n
+}
+
 // Problems reports the running nodes whose release is too old to run beside this one. They cannot know that.
 func (r *Roster) Problems() (all []odb.Problem) {
 	for _, v := range r.Views() {
