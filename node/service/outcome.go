@@ -99,8 +99,7 @@ func confirmed(op string, result []byte, err error) bool {
 	if err != nil || !strings.HasPrefix(op, "http.") {
 		return err == nil
 	}
-	var response struct{ Status int }
-	return json.Unmarshal(result, &response) == nil && response.Status < http.StatusInternalServerError
+	return responseStatus(result) < http.StatusInternalServerError
 }
 
 func neverSent(e *Error) bool {

@@ -1,12 +1,13 @@
 package service
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"regexp"
+	"strconv"
 	"strings"
+
+	"github.com/tidwall/gjson"
 )
 
 var (
@@ -66,19 +67,6 @@ func (d failureDetails) partnerStatus() int {
 
 // responseStatus returns the member "status" of a result, or 0. It does not read the body that follows.
 func responseStatus(result []byte) int {
-	d := json.NewDecoder(bytes.NewReader(result))
-	if start, err := d.Token(); err != nil || start != json.Delim('{') {
-		return 0
-	}
-	for {
-		var value json.RawMessage
-		name, err := d.Token()
-		if err != nil || d.Decode(&value) != nil {
-			return 0
-		}
-		var status int
-		if name == "status" && json.Unmarshal(value, &status) == nil {
-			return status
-		}
-	}
+	status, _ := strconv.Atoi(gjson.GetBytes(result, "status").Raw) //nolint:errcheck // 0 unless it is an integer
+	return status
 }

@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/tidwall/gjson"
 )
 
 // methodOverride matches the lowercase names of the headers and parameters with which servers accept another method
@@ -18,8 +20,11 @@ var methodOverride = regexp.MustCompile(`^[\s\[\]]*(x[-_.](http[-_.])?method([-_
 
 // RequestReads reports whether no server can take an HTTP request for a write. query is encoded.
 func RequestReads(method string, header http.Header, query string, body []byte) bool {
-	isSafe := method == http.MethodGet || method == http.MethodHead || method == http.MethodOptions
-	return isSafe && !OverridesMethod(header, query) && (len(body) == 0 || bodyReads(header, body))
+	return isSafe(method) && !OverridesMethod(header, query) && (len(body) == 0 || bodyReads(header, body))
+}
+
+func isSafe(method string) bool {
+	return method == http.MethodGet || method == http.MethodHead || method == http.MethodOptions
 }
 
 // bodyReads accepts only JSON and forms in plain UTF-8. Any other body can hide an override.
@@ -86,6 +91,9 @@ type request struct {
 }
 
 func requestReads(args []byte) bool {
+	if method := gjson.GetBytes(args, "method").Str; method != "" && !isSafe(method) { // a write needs no decoding
+		return false
+	}
 	var r request
 	if json.Unmarshal(args, &r) != nil || r.hasOpaqueBody() {
 		return false

@@ -54,10 +54,9 @@ func (r response) ownStatus() int {
 // The limit counts after unpacking, so that a small answer cannot become a large one.
 func (h *link) read(ctx context.Context, r *http.Response, into *service.Blobs) (response, error) {
 	limit := int64(h.spec.MaxAnswer)
-	tooLarge := fmt.Errorf("%w: more than %s (the connection's max_answer)", errTooLarge, h.spec.MaxAnswer)
 	answer := response{Status: r.StatusCode, Header: r.Header, redirects: h.redirectsOf(r), anonymous: leftOrigin(r.Request)}
 	if r.ContentLength > limit && r.Request.Method != http.MethodHead {
-		return answer, tooLarge
+		return answer, h.tooLarge()
 	}
 	if into != nil {
 		retainGzipFile(r)
@@ -70,7 +69,7 @@ func (h *link) read(ctx context.Context, r *http.Response, into *service.Blobs) 
 	if into != nil {
 		var err error
 		if answer.Blob, err = spool(ctx, r, into, limit); errors.Is(err, errTooLarge) {
-			err = tooLarge
+			err = h.tooLarge()
 		}
 		return answer, err
 	}
@@ -81,12 +80,16 @@ func (h *link) read(ctx context.Context, r *http.Response, into *service.Blobs) 
 	_, err := b.ReadFrom(io.LimitReader(r.Body, limit+1))
 	switch {
 	case int64(b.Len()) > limit:
-		return answer, tooLarge
+		return answer, h.tooLarge()
 	case err != nil:
 		return answer, fmt.Errorf("the response was interrupted: %w", err)
 	}
 	answer.Body = b.Bytes()
 	return answer, nil
+}
+
+func (h *link) tooLarge() error {
+	return fmt.Errorf("%w: more than %s (the connection's max_answer)", errTooLarge, h.spec.MaxAnswer)
 }
 
 // encode writes the answer as the result of http.request.
