@@ -7,12 +7,14 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/library/number"
+	"signalbox.internal/node/library/ordered"
 	"signalbox.internal/node/service"
 )
 
@@ -37,6 +39,43 @@ type arguments struct {
 	Retry       *bool                      `json:"retry"`
 
 	read request // what they say
+}
+
+// ReadQuick implements [connector.Quick].
+func (a *arguments) ReadQuick(raw json.RawMessage) bool {
+	good := true
+	object := ordered.Members(raw, func(name string, value json.RawMessage) { good = good && a.readMember(name, value) })
+	return object && good
+}
+
+// readMember returns false unless a member is one of the usual ones, with its usual type.
+func (a *arguments) readMember(name string, value json.RawMessage) (ok bool) {
+	switch name {
+	case "connection":
+		a.Connection, ok = ordered.Text(value)
+	case "method":
+		a.Method, ok = ordered.Text(value)
+	case "path":
+		a.Path, ok = ordered.Text(value)
+	case "content_type":
+		a.ContentType, ok = ordered.Text(value)
+	case "params":
+		ok = readMembers(value, &a.Params)
+	case "query":
+		ok = readMembers(value, &a.Query)
+	case "headers":
+		ok = readMembers(value, &a.Headers)
+	case "json":
+		a.JSON, ok = slices.Clone(value), true // net/http can still read it after the operation has returned
+	}
+	return ok
+}
+
+func readMembers(object json.RawMessage, into *map[string]json.RawMessage) bool {
+	if *into == nil {
+		*into = map[string]json.RawMessage{}
+	}
+	return ordered.Members(object, func(name string, value json.RawMessage) { (*into)[name] = value })
 }
 
 // Read implements [connector.Reader].
