@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
-	"signalbox.internal/build/testkit"
-
 	exact "github.com/shopspring/decimal"
+
+	"signalbox.internal/build/testkit"
 )
 
 // variants returns some words, each with up to two characters replaced, inserted or removed.
