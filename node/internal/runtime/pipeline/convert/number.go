@@ -45,7 +45,32 @@ func toDecimal(o *options) Converter { return numberConverter(o, false) }
 // toInteger is like toDecimal, and rejects a fraction.
 func toInteger(o *options) Converter { return numberConverter(o, true) }
 
+// numberConverter passes short numbers in plain notation through, unless an option may change or reject them.
 func numberConverter(o *options, isInteger bool) Converter {
+	general := anyNumberConverter(o, isInteger)
+	hasLimits := o.given.Without("default", "required", "nullable", "guessed", "as", "decimal").Len() > 0
+	if hasLimits || o.As == "comma" || o.Decimal == "comma" || o.Decimal == "unknown" {
+		return general
+	}
+	asNumber := o.As == "number"
+	return func(v any) (any, error) {
+		word, isText := v.(string)
+		if number, isNumber := v.(value.Number); isNumber {
+			word = string(number)
+		}
+		switch {
+		case len(word) > exactDigits || !isCanonical(word, '.') || isInteger && strings.Contains(word, "."):
+			return general(v)
+		case asNumber:
+			return value.NumberOf(word), nil
+		case isText:
+			return v, nil
+		}
+		return word, nil
+	}
+}
+
+func anyNumberConverter(o *options, isInteger bool) Converter {
 	o.inRangeLength = lengthWithin(string(o.Min), string(o.Max))
 	return acceptingBits(converter(o, func(word string, from origin) (converted, error) {
 		number, err := o.readNumber(word, from)

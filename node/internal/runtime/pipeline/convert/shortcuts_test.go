@@ -7,6 +7,7 @@ import (
 	exact "github.com/shopspring/decimal"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 // variants returns some words, each with up to two characters replaced, inserted or removed.
@@ -81,6 +82,27 @@ func TestShortQuotientsEqualLongOnes(t *testing.T) {
 				want, _ := calculate(a, b, func(x, y exact.Decimal) exact.Decimal { return x.DivRound(y, int32(places)) })
 				if got != want || err != nil {
 					t.Errorf("%s / %s with %d places: got %s, %v; want %s", a, b, places, got, err, want)
+				}
+			}
+		}
+	}
+}
+
+func TestPlainNumbersAgreeWithTheGeneralConverter(t *testing.T) {
+	t.Parallel()
+	words := variants(t, "1234", "-0.50", "0.00000010", "1.250", "-100", "123456789012.345")
+	for _, as := range []string{"", "number", "comma"} {
+		for _, mark := range []string{"", "point", "comma", "unknown"} {
+			for _, isInteger := range []bool{false, true} {
+				o := &options{As: as, Decimal: mark, Guessed: true}
+				short, general := numberConverter(o, isInteger), anyNumberConverter(o, isInteger)
+				for _, word := range words[:2000] {
+					for _, v := range []any{word, value.Number(word)} {
+						got, err := short(v)
+						if want, wantErr := general(v); got != want || (err == nil) != (wantErr == nil) {
+							t.Fatalf("%#v as %q with the mark %q: got %#v, %v; want %#v, %v", v, as, mark, got, err, want, wantErr)
+						}
+					}
 				}
 			}
 		}
