@@ -44,6 +44,7 @@ type stream struct {
 	*rowScanner
 	keys   [][]byte
 	shape  *value.Shape       // nil until readValues needs it
+	places []int              // of each column in shape
 	cancel context.CancelFunc // interrupts it, at the cost of its connection
 }
 
@@ -130,16 +131,19 @@ func (s *stream) read(ctx context.Context, size int) (rows []byte, more bool, er
 func (s *stream) readValues(ctx context.Context, size int) (rows []any, more bool, err error) {
 	if s.shape == nil {
 		s.shape = value.NewShape(s.names...)
+		for _, name := range s.names {
+			s.places = append(s.places, s.shape.Index(name))
+		}
 	}
 	total := 0
 	more, err = s.scanBatch(ctx, size, func(row []any) int {
-		values := make([]any, len(row))
+		object, values := s.shape.Blank()
 		for i, stored := range row {
 			var length int
-			values[i], length = valueOf(stored)
+			values[s.places[i]], length = valueOf(stored)
 			total += len(s.keys[i]) + length + len(",")
 		}
-		rows = append(rows, s.shape.New(values))
+		rows = append(rows, object)
 		total += len("{}")
 		return total
 	})

@@ -33,6 +33,20 @@ func (c postgresSession) ExecContext(ctx context.Context, text string, named []d
 	return nil, err
 }
 
+// QueryContext implements driver.QueryerContext.
+func (c postgresSession) QueryContext(ctx context.Context, text string, named []driver.NamedValue) (driver.Rows, error) {
+	rows, err := c.Conn.QueryContext(ctx, text, named)
+	if typed, ok := rows.(driver.RowsColumnTypeDatabaseTypeName); ok {
+		return postgresRows{typed}, err
+	}
+	return rows, err
+}
+
+// postgresRows hides the driver's ScanColumn, which inspects the destination of each value by reflection.
+type postgresRows struct {
+	driver.RowsColumnTypeDatabaseTypeName
+}
+
 // inTransaction is false after an error, because PostgreSQL then accepts only a rollback.
 func (c postgresSession) inTransaction() bool {
 	conn := c.Conn.Conn().PgConn()

@@ -103,6 +103,7 @@ type decoder struct {
 	rest   string
 	shapes []*value.Shape // of the current list
 	known  value.Shapes
+	boxes  value.Boxes
 }
 
 func (d *decoder) list(data string, count int) []any {
@@ -130,9 +131,9 @@ func (d *decoder) text(length int) (text string) {
 func (d *decoder) value() any {
 	switch kind, number := d.head(); kind {
 	case kindString:
-		return d.text(number)
+		return d.boxes.Text(d.text(number))
 	case kindNumber:
-		return value.Number(d.text(number))
+		return d.boxes.Number(value.Number(d.text(number)))
 	case kindDate:
 		return value.Date(d.text(number))
 	case kindList:
@@ -155,7 +156,11 @@ func (d *decoder) values(count int) []any {
 }
 
 func (d *decoder) object(shape *value.Shape) *value.Object {
-	return shape.New(d.values(len(shape.Keys())))
+	object, values := shape.Blank()
+	for i := range values {
+		values[i] = d.value()
+	}
+	return object
 }
 
 func (d *decoder) shape(count int) *value.Shape {
