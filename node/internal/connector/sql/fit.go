@@ -14,13 +14,13 @@ import (
 // looks the columns up in the database, once a statement.
 type fitter struct {
 	lexis lexis
-	// wanted says which texts must be fitted at all.
-	wanted func(timeText) bool
+	// read accepts the texts that must be fitted.
+	read func(string) (timeText, bool)
 	// lookUp returns the catalog's type for each parameter, from the results of [tokensOf].
 	lookUp func(ctx context.Context, on execer, words, written []string) ([]string, error)
 	// form gives a time the form of a column's type: itself where that takes texts.
 	form func(t timeText, typeName string) any
-	// adapt, if set, replaces wanted and form. It is called for every string and NULL. The type
+	// adapt, if set, replaces read and form. It is called for every string and NULL. The type
 	// of an unknown column is empty or missing.
 	adapt func(i int, values []any, types []string) (any, error)
 	// refused tells of an error which time was refused, and the type that was wanted;
@@ -53,8 +53,8 @@ func (f *fitter) fit(ctx context.Context, on execer, b bound) ([]any, error) {
 		if !ok {
 			continue
 		}
-		t, ok := readTime(text)
-		if !ok || !f.wanted(t) {
+		t, ok := f.read(text)
+		if !ok {
 			continue
 		}
 		if values == nil {

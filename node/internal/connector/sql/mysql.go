@@ -109,7 +109,7 @@ func mysqlDialect(mode string, zone *time.Location) dialect {
 		bind:   bindMySQL,
 		fit: &fitter{
 			lexis: lex, lookUp: columnTypes(columns+"database()", columns+"?"), known: newKept[[]string](nil),
-			wanted: func(t timeText) bool { return !t.plain }, form: mysqlTime(zone), refused: mysqlRefusedTime,
+			read: zonedTime, form: mysqlTime(zone), refused: mysqlRefusedTime,
 		},
 		value: mysqlValue(zone),
 		fault: mysqlFault,

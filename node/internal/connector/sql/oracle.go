@@ -54,7 +54,7 @@ func oracleDialect() dialect {
 		bind:   bindOracle,
 		fit: &fitter{
 			lexis: lex, lookUp: oracleTypes,
-			known: newKept[[]string](nil), wanted: func(timeText) bool { return true }, form: oracleTime,
+			known: newKept[[]string](nil), read: readTime, form: oracleTime,
 		},
 		value: oracleValue,
 		fault: oracleFault,

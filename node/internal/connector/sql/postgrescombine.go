@@ -115,6 +115,9 @@ func (b *arrayBatch) addAll(w *tableWrite, params *postgresParams) error {
 			return errNotCombinable
 		}
 		b.add(params.values)
+		if i == 0 {
+			b.reserve(w.rows.count)
+		}
 	}
 	b.execute()
 	return nil
@@ -127,6 +130,14 @@ func (b *arrayBatch) add(values [][]byte) {
 			separator = "{"
 		}
 		b.literals[i] = appendElement(append(b.literals[i], separator...), value)
+	}
+}
+
+// reserve estimates the size of the literals from their first row.
+func (b *arrayBatch) reserve(rows int) {
+	const slack, maxEstimate = 4, 64 // bytes per value
+	for i, literal := range b.literals {
+		b.literals[i] = slices.Grow(literal, min(len(literal)+slack, maxEstimate)*rows)
 	}
 }
 
@@ -147,13 +158,14 @@ func appendElement(literal, value []byte) []byte {
 		return append(literal, "NULL"...)
 	}
 	literal = append(literal, '"')
-	for _, c := range value {
+	from := 0
+	for i, c := range value {
 		if c == '"' || c == '\\' {
-			literal = append(literal, '\\')
+			literal = append(append(literal, value[from:i]...), '\\')
+			from = i
 		}
-		literal = append(literal, c)
 	}
-	return append(literal, '"')
+	return append(append(literal, value[from:]...), '"')
 }
 
 // keySet holds the hashes of an upsert's keys. A collision only costs another statement.

@@ -79,7 +79,7 @@ func (v *verifier) describeTable() {
 		columns = append(columns, columnType{name: c.column(), typeName: typeName})
 	}
 	f := v.dialect.fit
-	v.dialect.fit = &fitter{lexis: f.lexis, wanted: f.wanted, form: f.form, known: newKept[[]string](nil)}
+	v.dialect.fit = &fitter{lexis: f.lexis, read: f.read, form: f.form, known: newKept[[]string](nil)}
 	v.dialect.fit.lookUp = func(_ context.Context, _ execer, words, _ []string) (types []string, _ error) {
 		for _, t := range targetsOf(words) {
 			types = append(types, typeOf(t, columns))
