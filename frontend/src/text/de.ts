@@ -38,6 +38,7 @@ import { logs } from './de/logs'
 import { mailbox } from './de/mailbox'
 import { mcp } from './de/mcp'
 import { manual } from './de/manual'
+import { lists } from './de/lists'
 import { memory } from './de/memory'
 import { messages } from './de/messages'
 import { navigation } from './de/navigation'
@@ -112,6 +113,7 @@ export const de = {
   ...mailbox,
   ...mcp,
   ...manual,
+  ...lists,
   ...memory,
   ...messages,
   ...navigation,

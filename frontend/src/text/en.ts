@@ -38,6 +38,7 @@ import { logs } from './en/logs'
 import { mailbox } from './en/mailbox'
 import { mcp } from './en/mcp'
 import { manual } from './en/manual'
+import { lists } from './en/lists'
 import { memory } from './en/memory'
 import { messages } from './en/messages'
 import { navigation } from './en/navigation'
@@ -113,6 +114,7 @@ export const en = {
   ...mailbox,
   ...mcp,
   ...manual,
+  ...lists,
   ...memory,
   ...messages,
   ...navigation,

@@ -28,6 +28,7 @@ var messages = map[string]string{
 	"field_per_run":     `"{path}" differs between records, but this value is needed once per run; use a field such as $meta.time`,
 	"field_repeated":    `"{path}" has one value for each element of {list}; produce one result for each of them, map it into a list, or join it with each`,
 	"list_required":     "requires a field inside a list, such as lines[].amount",
+	"sort_field":        `"{path}" is the same for all elements; sort by a field of {list}`,
 	"field_conflict":    `"{path}" conflicts with another field of the target; rename or remove one`,
 	"field_unmapped":    `"{name}" requires a value; map a field or a constant to it`,
 	"nothing_mapped":    "map at least one field",
