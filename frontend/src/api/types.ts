@@ -5879,6 +5879,31 @@ export interface IntegrationHL7 {
   on_no_ack?: string;
 }
 
+/** LookupFile selects the rows of a file whose columns have the values in Match. Each attempt reads the file, and leaves it in place. */
+export interface IntegrationLookupFile {
+  connection: string;
+  name: string;
+  match: Record<string, IntegrationValue>;
+  /** for a file that is missing or growing; default: 10m */
+  max_wait?: string;
+  /** how long it must be unchanged; default: that of the source's files, or 10s */
+  settle?: string;
+  format: string;
+  records?: string;
+  delimiter?: string;
+  quote?: string;
+  charset?: string;
+  sheet?: string;
+  columns?: string;
+  byte_positions?: boolean;
+  record_length?: number;
+  no_header?: boolean;
+  skip?: number;
+  skip_last?: number;
+  footer?: string;
+  min_records?: number;
+}
+
 /** Model describes one integration. Its package, and its channel or job, have its name. */
 export interface IntegrationModel {
   version: number;
@@ -6002,17 +6027,22 @@ export interface IntegrationStep {
   changed?: IntegrationChanged;
 }
 
-/** Lookup finds one row with Table, Query or Request. */
+/** Lookup finds one row, or a list of rows, with Table, Query, Request or File. */
 export interface IntegrationLookup {
   table?: IntegrationLookupTable;
   query?: IntegrationQuery;
   request?: IntegrationRequest;
+  file?: IntegrationLookupFile;
   /** of the row */
   fields?: IntegrationSourceField[];
   /** reject (the default), skip or empty */
   on_missing?: string;
-  /** reject (the default) or first */
+  /** reject (the default), first, or all for a list, with which OnMissing defaults to empty */
   on_several?: string;
+  /** of that list; default: by the key of a table, or as the rows arrive */
+  sort?: IntegrationSort[];
+  /** the rows of a file that no record matches: ignore (the default), or add them as records */
+  unmatched?: string;
 }
 
 /** LookupTable selects the rows whose columns have the values in Match. */
@@ -6048,6 +6078,15 @@ export interface IntegrationProblem {
   args?: Record<string, string>;
   message: string;
   warning?: boolean;
+}
+
+/** Sort is one criterion by which the elements of a list are ordered. Later ones decide between equal elements. */
+export interface IntegrationSort {
+  field: string;
+  /** empty values are last in both directions */
+  descending?: boolean;
+  /** default: the field's, if that is known */
+  type?: string;
 }
 
 /** Stage lists what a step or a target can refer to. */

@@ -39,6 +39,7 @@ import { mailbox } from './de/mailbox'
 import { mcp } from './de/mcp'
 import { manual } from './de/manual'
 import { lists } from './de/lists'
+import { lookups } from './de/lookups'
 import { memory } from './de/memory'
 import { messages } from './de/messages'
 import { navigation } from './de/navigation'
@@ -114,6 +115,7 @@ export const de = {
   ...mcp,
   ...manual,
   ...lists,
+  ...lookups,
   ...memory,
   ...messages,
   ...navigation,

@@ -39,6 +39,7 @@ import { mailbox } from './en/mailbox'
 import { mcp } from './en/mcp'
 import { manual } from './en/manual'
 import { lists } from './en/lists'
+import { lookups } from './en/lookups'
 import { memory } from './en/memory'
 import { messages } from './en/messages'
 import { navigation } from './en/navigation'
@@ -115,6 +116,7 @@ export const en = {
   ...mcp,
   ...manual,
   ...lists,
+  ...lookups,
   ...memory,
   ...messages,
   ...navigation,

@@ -23,7 +23,7 @@ export const followsRename = ({ outdated, model_error: invalid }: IntegrationSum
 /** The source's channel is a definition, which the rename itself updates. */
 export function withConnection(model: IntegrationModel, from: string, to: string): IntegrationModel {
   const changed = structuredClone(model)
-  const lookups = changed.steps?.flatMap(({ lookup }) => [lookup?.table, lookup?.query, lookup?.request]) ?? []
+  const lookups = changed.steps?.flatMap(({ lookup }) => [lookup?.table, lookup?.query, lookup?.request, lookup?.file]) ?? []
   for (const user of [changed.source.query, changed.source.request, ...lookups, ...changed.targets]) {
     if (user?.connection === from) user.connection = to
   }

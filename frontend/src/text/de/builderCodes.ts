@@ -188,7 +188,7 @@ export const builderCodes = {
   'builder.option.step.group': 'Gruppieren',
   'builder.option.step.group.help': 'Fasst Datensätze mit gleichen Werten zusammen.',
   'builder.option.step.lookup': 'Nachschlagen',
-  'builder.option.step.lookup.help': 'Fügt die passende Zeile einer Tabelle oder API hinzu.',
+  'builder.option.step.lookup.help': 'Fügt die passenden Zeilen einer Tabelle, API oder Datei hinzu.',
   'builder.option.success.condition': 'Wenn die Antwort eine Bedingung erfüllt',
   'builder.option.success.errors': 'Sofern die Antwort keinen Fehler meldet',
   'builder.option.success.status': 'Wenn der Status es sagt, unabhängig vom Inhalt',

@@ -187,7 +187,7 @@ export const builderCodes = {
   'builder.option.step.group': 'Group',
   'builder.option.step.group.help': 'Combines records that have the same values.',
   'builder.option.step.lookup': 'Look up',
-  'builder.option.step.lookup.help': 'Adds the matching row of a table or an API.',
+  'builder.option.step.lookup.help': 'Adds the matching rows of a table, an API or a file.',
   'builder.option.success.condition': 'If the response meets a condition',
   'builder.option.success.errors': 'Unless the response reports an error',
   'builder.option.success.status': 'If its status says so, whatever the content',

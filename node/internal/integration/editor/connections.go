@@ -9,6 +9,8 @@ import (
 	"signalbox.internal/odb"
 )
 
+var fileTypes = []string{"folder", "sftp", "ftp", "smb", "s3"}
+
 // connectionCheck collects the connections that do not suit their use.
 type connectionCheck struct {
 	snap   *odb.Snapshot
@@ -28,6 +30,9 @@ func CheckConnections(snap *odb.Snapshot, m model.Model) error {
 		if table := step.Lookup.Table; table != nil {
 			c.require(at+"/table", table.Connection, table.Driver, "sql")
 		}
+		if file := step.Lookup.File; file != nil {
+			c.require(at+"/file", file.Connection, "", fileTypes...)
+		}
 	}
 	for i, t := range m.Targets {
 		switch at := fmt.Sprint("targets/", i); {
@@ -36,7 +41,7 @@ func CheckConnections(snap *odb.Snapshot, m model.Model) error {
 		case t.HTTP != nil || t.SOAP != nil:
 			c.require(at, t.Connection, "", "http")
 		case t.File != nil:
-			c.require(at, t.Connection, "", "folder", "sftp", "ftp", "smb", "s3")
+			c.require(at, t.Connection, "", fileTypes...)
 		case t.Mail != nil:
 			c.require(at, t.Connection, "", "smtp")
 		case t.HL7 != nil:

@@ -41,6 +41,7 @@ func Gallery(name, zone, address string) integrationapi.Gallery {
 			start("mirror", csv, toMirror),
 			start("filter", csv, step(model.Step{Filter: &model.Condition{Is: "equal"}}), toTable),
 			start("lookup", csv, step(model.Step{Name: "found", Lookup: &model.Lookup{Table: &model.LookupTable{Match: map[string]model.Value{}}}}), toTable),
+			start("join-files", csv, joinFiles, toCSV),
 			start("only-changes", csv, onlyChanges, toAPI),
 			start("notify-once", fromWebhook, oncePerCrossing),
 			start("header-and-lines", fromFiles("xml", "*.xml"), toTwoTables),

@@ -121,6 +121,9 @@ func parentKey(t *model.Target) (key []string) {
 
 func (d *describer) lookup(ctx context.Context, index int) error {
 	step := d.out.Model.Steps[index]
+	if step.Lookup.File != nil {
+		return d.fileLookup(ctx, index)
+	}
 	table := step.Lookup.Table
 	if table == nil {
 		return d.sampleLookup(ctx, index)
@@ -170,7 +173,7 @@ func (d *describer) sampleLookup(ctx context.Context, index int) error {
 	m := clone(d.out.Model)
 	m.Steps, m.Targets, m.Keys = m.Steps[:index+1], nil, nil
 	step, sample := m.Steps[index], sampleOf(m, d.in.Sample)
-	step.Lookup.Fields, step.Lookup.OnMissing, step.Lookup.OnSeveral = nil, "skip", "first"
+	step.Lookup.Fields, step.Lookup.OnMissing, step.Lookup.OnSeveral, step.Lookup.Sort = nil, "skip", "first", nil
 	if err := errorAt(generate.Validate(m), fmt.Sprint("steps.", index)); err != nil {
 		return err
 	}

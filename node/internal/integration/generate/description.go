@@ -19,6 +19,8 @@ type description struct {
 	QueryRows   bool         `json:"query_rows,omitempty"`
 	Probe       bool         `json:"probe,omitempty"`
 	PastedQuery *model.Query `json:"pasted_query,omitempty"`
+	// ProbesFile is the [model.LookupFile.Probe] of the last step.
+	ProbesFile bool `json:"probes_file,omitempty"`
 
 	// HasErrors means that the model had errors before its parts were compiled. Only some optional parts depend on that.
 	HasErrors bool `json:"has_errors,omitempty"`
@@ -29,6 +31,7 @@ func describe(m model.Model, hasErrors bool) (string, error) {
 	m.Sample, m.Source.Channel, m.Source.Job = "", nil, nil
 	text, err := json.Marshal(description{
 		Model: m, Channel: s.Channel, Job: s.Job, QueryRows: s.QueryRows, Probe: s.Probe, PastedQuery: s.PastedQuery, HasErrors: hasErrors,
+		ProbesFile: lastLookupFile(m).Probe,
 	})
 	return string(text), err
 }
@@ -43,6 +46,7 @@ func Load(text string, evaluate pipeline.Evaluator) (pipeline.Program, error) {
 	}
 	s := &d.Model.Source
 	s.Channel, s.Job, s.QueryRows, s.Probe, s.PastedQuery = d.Channel, d.Job, d.QueryRows, d.Probe, d.PastedQuery
+	lastLookupFile(d.Model).Probe = d.ProbesFile
 	g := newGenerator(d.Model)
 	g.evaluate = evaluate
 	if d.HasErrors {

@@ -28,7 +28,7 @@ type origin struct {
 	closed   bool // it has only the members that are declared
 }
 
-func (g *generator) isTable() bool { return among(g.m.Source.Format, "csv, xlsx, fixed") }
+func (g *generator) isTable() bool { return isTableFormat(g.m.Source.Format) }
 
 func (g *generator) declare(p model.Path, o origin) {
 	g.known[p.String()] = o

@@ -86,7 +86,7 @@ func (g *generator) finishMirror(t *target, o *pipeline.Target) {
 // A query may write, and a request for each record would defeat the step.
 func (g *generator) firstUnreplayed(changed int) int {
 	for i := changed + 1; i < len(g.m.Steps); i++ {
-		if lookup := g.m.Steps[i].Lookup; lookup != nil && lookup.Table == nil {
+		if lookup := g.m.Steps[i].Lookup; lookup != nil && lookup.Table == nil && lookup.File == nil {
 			return i
 		}
 	}

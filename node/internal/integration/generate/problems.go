@@ -52,6 +52,13 @@ var messages = map[string]string{
 	"group_unchanged":  "would send the fields of a group's first record for all of them; list the fields to send, or set each to $rows[] to send every record",
 	"type_required":    `is required to order "{path}", because as text, 100 comes before 20; set it to decimal or date, or to text if that is intended`,
 
+	// Lookups.
+	"lookup_wait":      "must be a duration of at most 24h, such as 10m",
+	"lookup_in_source": "matches the source's pattern {pattern}, so the file would be picked up as input; narrow that pattern, or use another name or folder",
+	"unmatched_each":   "an unmatched row becomes a record, so it cannot be added to the elements of a list; remove each, or make those elements the records",
+	"unmatched_format": "an unmatched row cannot become a record of the format {format}; remove this setting",
+	"unmatched_order":  "only a lookup that sees every record knows which rows are unmatched; move this step before the steps changed and group",
+
 	// HL7 targets.
 	"hl7_example":        "is required, because the source is not HL7; paste a message as the receiver expects it",
 	"hl7_whole":          "is required with each or a group, because a received message can only be forwarded alone and as a whole",

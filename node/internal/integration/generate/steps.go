@@ -1,7 +1,6 @@
 package generate
 
 import (
-	"cmp"
 	"maps"
 	"regexp"
 	"slices"
@@ -10,11 +9,8 @@ import (
 	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/pipeline"
-	responses "signalbox.internal/node/internal/runtime/pipeline/response"
 	"signalbox.internal/node/internal/runtime/pipeline/step/compute"
 	"signalbox.internal/node/internal/runtime/pipeline/step/filter"
-	"signalbox.internal/node/internal/runtime/pipeline/step/lookup"
-	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 var stepName = regexp.MustCompile(`^\pL[\pL\pN_-]{0,59}$`)
@@ -89,68 +85,6 @@ func (g *generator) newField(at string, each model.Path, name string) model.Path
 		g.fail(at, "duplicate", "name", "$"+name)
 	}
 	return p
-}
-
-func (g *generator) lookup(s scope, stepAt string, step model.Step, each model.Path) deferred[pipeline.Step] {
-	at, l, before := stepAt+".lookup", step.Lookup, g.errors
-	g.external = true
-	var o lookup.Options
-	params := expr.Absent
-	switch {
-	case !g.limit(at+".fields", len(l.Fields), maxFields):
-		return nil
-	case !g.oneOf(at, "table, query, request", l.Table != nil, l.Query != nil, l.Request != nil):
-	case l.Table != nil:
-		o.Table = g.lookupTable(at+".table", l)
-		params = g.parameters(s, at+".table.match", l.Table.Match)
-	case l.Query != nil:
-		o.Query = g.query(at+".query", l.Query)
-		params = g.parameters(s, at+".query.params", l.Query.Params)
-	default:
-		g.onlyWith(at+".request.paging", l.Request.Paging != nil, "source.request")
-		r := g.request(at+".request", l.Request)
-		o.Request = &responses.GetOptions{Connection: r.Connection, Path: r.Path, Records: r.Records, AllowPartial: r.AllowPartial}
-		params = g.parameters(s, at+".request.params", l.Request.Params)
-	}
-	o.Params, o.Each = expr.ItemFunc[*value.Object](g.withStepCheck(s, params)), g.stepList(each)
-	o.OnMissing = g.choice(at+".on_missing", l.OnMissing, "reject, skip, empty")
-	o.OnSeveral = g.choice(at+".on_several", l.OnSeveral, "reject, first")
-
-	p := g.newField(stepAt+".name", each, step.Name)
-	row := origin{operand: operand{notation: plain}, added: true, closed: l.Table != nil && len(l.Fields) > 0}
-	row.optional = row.closed || l.OnMissing == "empty" || g.errors > before
-	g.known[p.String()], g.lookups = row, append(g.lookups, g.withinRow(p))
-	for i, f := range l.Fields {
-		here := index(at+".fields", i)
-		field := operand{typ: cmp.Or(g.choice(here+".type", f.Type, types), "text"), notation: plain}
-		field.read = g.fieldNotation(here+".read", field.typ, f.Read)
-		g.declare(slices.Concat(p, g.path(here+".path", g.require(here+".path", f.Path))), origin{operand: field, added: true, optional: row.optional || f.Optional})
-	}
-	return func() pipeline.Step {
-		if names, ok := g.lookupFields(p); ok {
-			o.Fields = append([]string{}, names...) // nil would retain all
-		}
-		o.Notations = g.checkedColumns(g.withinRow(p))
-		return lookup.New("$"+step.Name, o)
-	}
-}
-
-func (g *generator) lookupTable(at string, l *model.Lookup) *lookup.Table {
-	t := l.Table
-	if len(t.Match) == 0 {
-		g.fail(at+".match", "required")
-	}
-	g.dependOn("sql", t.Connection)
-	o := &lookup.Table{}
-	o.Connection = g.require(at+".connection", t.Connection)
-	o.Driver = g.requireChoice(at+".driver", t.Driver, drivers)
-	o.Schema, o.Table = t.Schema, g.require(at+".table", t.Table)
-	for _, f := range l.Fields {
-		if p := new(report).path("", f.Path); p != nil && !slices.Contains(o.Columns, p[0].Name) {
-			o.Columns = append(o.Columns, p[0].Name)
-		}
-	}
-	return o
 }
 
 // parameters returns the values for a query or a request. Integers stay text, because they can be codes such as 007.

@@ -41,6 +41,8 @@ func (p Package) Connections() (names []string) {
 			names = append(names, read.Query.Connection)
 		case read.Request != nil:
 			names = append(names, read.Request.Connection)
+		case read.File != nil:
+			names = append(names, read.File.Connection)
 		}
 	}
 	for _, target := range p.Model.Targets {

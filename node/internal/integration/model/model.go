@@ -110,14 +110,17 @@ type Step struct {
 	Changed *Changed   `json:"changed,omitempty"`
 }
 
-// Lookup finds one row with Table, Query or Request.
+// Lookup finds one row, or a list of rows, with Table, Query, Request or File.
 type Lookup struct {
 	Table     *LookupTable  `json:"table,omitempty"`
 	Query     *Query        `json:"query,omitempty"`
 	Request   *Request      `json:"request,omitempty"`
+	File      *LookupFile   `json:"file,omitempty"`
 	Fields    []SourceField `json:"fields,omitempty"`     // of the row
 	OnMissing string        `json:"on_missing,omitempty"` // reject (the default), skip or empty
-	OnSeveral string        `json:"on_several,omitempty"` // reject (the default) or first
+	OnSeveral string        `json:"on_several,omitempty"` // reject (the default), first, or all for a list, with which OnMissing defaults to empty
+	Sort      []Sort        `json:"sort,omitempty"`       // of that list; default: by the key of a table, or as the rows arrive
+	Unmatched string        `json:"unmatched,omitempty"`  // the rows of a file that no record matches: ignore (the default), or add them as records
 }
 
 // LookupTable selects the rows whose columns have the values in Match.

@@ -264,6 +264,9 @@ func (r rewriter) members(v reflect.Value, holdsPath bool) {
 		}
 	case v.Kind() == reflect.Struct:
 		for field, member := range v.Fields() {
+			if field.Tag.Get("holds") == "template" {
+				member.SetString(r.template(member.String()))
+			}
 			r.settings(member, field.Tag.Get("holds") == "path")
 		}
 	}

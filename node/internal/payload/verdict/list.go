@@ -68,7 +68,7 @@ func judgeList(r Response, e Expectation, d document) Verdict {
 	case flaw != "":
 		out.Reason, out.Quote = fmt.Sprintf("the list is incomplete, so nothing was used; %s: %s", remedy(e, "run it again"), flaw), quote
 	case out.More == "" || e.Page != nil:
-	case e.Role == Source:
+	case e.Role == Source || e.Match.All:
 		out.Reason = fmt.Sprintf("the list is incomplete: the request has no paging, but %s; %s", out.More, remedy(e, "set request.paging"))
 	case e.Role == Download:
 		out.Reason = fmt.Sprintf("the download is incomplete: %s, and paging needs JSON; %s", out.More, remedy(e, "request all records at once"))

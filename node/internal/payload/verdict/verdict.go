@@ -96,6 +96,7 @@ type Total struct {
 type Match struct {
 	Fields []string `json:"fields"` // those that are used
 	First  bool     `json:"first"`  // the first of several matches is sufficient
+	All    bool     `json:"all"`    // every match is needed
 }
 
 // File describes a download.

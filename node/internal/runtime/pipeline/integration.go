@@ -133,6 +133,8 @@ type Step struct {
 	// Replay is set if it has no effect, so that a mirror may run it for unchanged records.
 	Replay string
 	Skips  bool // it can skip a record
+	// Field is the field that it adds, if its transform has Unmatched.
+	Field string
 }
 
 // Transform is a step during one run.
@@ -143,6 +145,9 @@ type Transform struct {
 	Announce func(record any, meta *Meta) error
 	// Verify, if set, runs after each batch. A rejection fails the run before the batch is written.
 	Verify func() error
+	// Unmatched, if set, returns the next batch of the records that follow those of the source, or none after the last.
+	// They have [Step.Field] already, and start after this step.
+	Unmatched func() ([]any, error)
 }
 
 // LookupLog stores what the lookups with an effect have returned, so that a retry or a resend does not run them again.

@@ -15,7 +15,7 @@ import (
 	"signalbox.internal/node/service"
 )
 
-// reader lets a preview send GET requests, and run queries in transactions that are rolled back when its call ends.
+// reader lets a preview send GET requests, read files, and run queries in transactions that are rolled back when its call ends.
 type reader struct {
 	external map[string]service.Operation
 	onRead   func(connection string)
@@ -40,10 +40,27 @@ func (r *Runner) readingOperations(onRead func(connection string), columnTypes b
 			return in.query(ctx, c, name, args)
 		}
 	}
+	for _, name := range []string{"file.stat", "file.read"} {
+		all[name] = in.reported(name)
+	}
 	if columnTypes {
 		all["sql.open"] = in.columnTypes
 	}
 	return all
+}
+
+// reported returns an operation that only reads, and reports its connection first.
+func (r *reader) reported(name string) service.Operation {
+	return func(ctx context.Context, c *service.Call, args json.RawMessage) (any, error) {
+		var on struct{ Connection string }
+		if err := json.Unmarshal(args, &on); err != nil {
+			return nil, err
+		}
+		r.mu.Lock()
+		r.onRead(on.Connection)
+		r.mu.Unlock()
+		return r.external[name](ctx, c, args)
+	}
 }
 
 // columnTypes replaces sql.open; see [IntegrationPreview.ColumnTypes].

@@ -1,21 +1,18 @@
-import { Checkbox, MultiSelect } from '@mantine/core'
+import { Checkbox } from '@mantine/core'
 import { X } from 'lucide-react'
 import { useState } from 'react'
 import type { Path } from '../../../api/pointer'
-import type { IntegrationGroup, IntegrationLookup, IntegrationStep } from '../../../api/types'
+import type { IntegrationGroup, IntegrationStep } from '../../../api/types'
 import { t } from '../../../text'
 import { ChangedSettings } from './Changed'
 import { Condition } from './Condition'
-import { Connection } from './Connection'
-import { useEditing, useError, useSetting } from './context'
-import { AddButton, type Bound, Choice, Choices, EachSelect, FieldSelect, IconButton, KindSelect, Text } from './controls'
+import { useEditing, useSetting } from './context'
+import { AddButton, type Bound, Choice, Choices, EachSelect, FieldSelect, IconButton, Text } from './controls'
 import { freeName } from './draft'
-import { newLookups } from './parts'
-import { pathLabel, pathOptions } from './paths'
-import { QuerySettings, RequestSettings, TableSelect } from './Read'
+import { LookupSettings } from './Lookup'
+import { pathOptions } from './paths'
 import { addedNames } from './responses'
-import { SourceFields } from './SourceFields'
-import { Parameters, ValueWithOptions } from './Value'
+import { ValueWithOptions } from './Value'
 
 export function StepSettings({ at, step }: { at: Path; step: IntegrationStep }) {
   if (step.filter) return <Condition at={[...at, 'filter']} />
@@ -27,7 +24,7 @@ export function StepSettings({ at, step }: { at: Path; step: IntegrationStep }) 
         <AddedName each={step.each} at={[...at, 'name']} label="builder.step.name" help="builder.step.name.help" />
         <EachSelect at={[...at, 'each']} label="builder.step.each" />
       </div>
-      {step.lookup ? <LookupSettings at={[...at, 'lookup']} lookup={step.lookup} /> : <ValueWithOptions at={[...at, 'compute']} label={t('builder.value')} />}
+      {step.lookup ? <LookupSettings at={[...at, 'lookup']} step={step} lookup={step.lookup} /> : <ValueWithOptions at={[...at, 'compute']} label={t('builder.value')} />}
     </>
   )
 }
@@ -48,46 +45,6 @@ export function AddedName({ each, ...bound }: Bound & { each?: string | undefine
     if (isValid && !isShared) edit((now) => ({ ...now, renames: [...now.renames, { from: path(from), to: path(next) }] }))
   }
   return <Text {...bound} onChange={rename} />
-}
-
-function LookupSettings({ at, lookup }: { at: Path; lookup: IntegrationLookup }) {
-  const { set } = useEditing()
-  const kind = lookup.query ? 'query' : lookup.request ? 'request' : 'table'
-  const { connection, table } = lookup.table ?? {}
-  const clear = () => {
-    set([...at, 'table', 'match'], {})
-    set([...at, 'fields'], undefined)
-  }
-  return (
-    <>
-      <KindSelect label="builder.lookup.in" group="lookup" kinds={['table', 'query', 'request']} value={kind} onChange={(next) => set(at, { ...newLookups[next], on_missing: lookup.on_missing, on_several: lookup.on_several })} />
-      {kind === 'query' && <QuerySettings at={[...at, 'query']} example="SELECT id FROM customers WHERE code = :code" />}
-      {kind === 'request' && <RequestSettings at={[...at, 'request']} example="/customers/{code}" />}
-      {kind === 'table' && <Connection at={[...at, 'table', 'connection']} types={['sql']} />}
-      {connection && <TableSelect at={[...at, 'table']} connection={connection} onChange={clear} />}
-      {table && <Match at={[...at, 'table', 'match']} lookup={lookup} />}
-      <div className="builder-grid">
-        <Choice at={[...at, 'on_missing']} label="builder.lookup.missing" group="outcome" values={['reject', 'skip', 'empty']} />
-        <Choice at={[...at, 'on_several']} label="builder.lookup.several" group="outcome" values={['reject', 'first']} />
-      </div>
-      <SourceFields at={[...at, 'fields']} />
-    </>
-  )
-}
-
-function Match({ at, lookup }: { at: Path; lookup: IntegrationLookup }) {
-  const { set } = useEditing()
-  const match = new Map(Object.entries(lookup.table?.match ?? {}))
-  const columns = [...match.keys()]
-  return (
-    <>
-      <MultiSelect
-        label={t('builder.lookup.match')} searchable error={useError(at)} data={[...new Set([...(lookup.fields ?? []).map((one) => pathLabel(one.path)), ...columns])]}
-        value={columns} onChange={(names) => set(at, Object.fromEntries(names.map((name) => [name, match.get(name) ?? {}])))}
-      />
-      <Parameters at={at} required={columns} />
-    </>
-  )
 }
 
 function GroupSettings({ at, group: { by, totals = [] } }: { at: Path; group: Partial<IntegrationGroup> }) {

@@ -11,8 +11,9 @@ import { pathLabel } from './paths'
 export const stepKinds = ['filter', 'compute', 'lookup', 'group', 'changed'] as const
 export const targetKinds = ['sql', 'http', 'soap', 'file', 'mail', 'publish', 'hl7'] as const
 
-export const newLookups: Record<'table' | 'query' | 'request', IntegrationLookup> = {
+export const newLookups: Record<'table' | 'query' | 'request' | 'file', IntegrationLookup> = {
   table: { table: { connection: '', driver: '', table: '', match: {} } }, query: { query: { connection: '', sql: '' } }, request: { request: { connection: '' } },
+  file: { file: { connection: '', name: '', format: 'csv', match: {} } },
 }
 
 export const stepKind = (step: IntegrationStep) => stepKinds.find((kind) => step[kind]) ?? 'compute'

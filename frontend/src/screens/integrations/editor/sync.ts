@@ -113,10 +113,11 @@ async function describeLookup(request: Request, draft: Draft, step: number): Pro
   const { model, definitions } = draft
   const [lookup, part] = [model.steps?.[step]?.lookup, draft.steps[step]]
   if (!lookup || !part) return draft
-  const { table } = lookup
-  const settings = table ? signature(table.connection, table.schema, table.table) : signature(lookup.query, lookup.request, draft.analysis?.records)
+  const { table, file } = lookup
+  const reading = file && { ...file, match: undefined, max_wait: undefined, settle: undefined, sample: draft.sample?.name }
+  const settings = table ? signature(table.connection, table.schema, table.table) : signature(lookup.query, lookup.request ?? reading, draft.analysis?.records)
   if (part.settings === settings) return draft
-  const isReady = table ? table.table : lookup.query?.sql || lookup.request?.connection
+  const isReady = table ? table.table : lookup.query?.sql || lookup.request?.connection || (file?.connection && file.name)
   if (!isReady) return put(draft, ['steps', step], { id: part.id, settings })
   const description = await request('describe', { model, step, definitions, sample: sampleOf(draft) })
   const found = description.model.steps?.[step]?.lookup

@@ -154,7 +154,7 @@ func (a *attempt) processRecords(run *pipeline.Run, read func() (pipeline.Batche
 	if err != nil {
 		return err
 	}
-	a.nextBatch, a.stopReading = iter.Pull2(batches)
+	a.nextBatch, a.stopReading = iter.Pull2(a.mapper.unmatched.after(batches))
 	defer a.delivery.abandonWrite()
 	excluded, err := a.processBatches()
 	// The error of a batch that was written meanwhile precedes one of the next batch.
@@ -251,7 +251,7 @@ func (a *attempt) admit(batch *pipeline.Batch) (err error) {
 	// A changed shape rejects a resent record, and otherwise fails the message as a whole.
 	var invalid *reject.Error
 	if check := a.in.Source.Check; a.resend != nil && check != nil {
-		if invalid, err = check(a.run, batch.Records); err != nil {
+		if invalid, err = check(a.run, a.mapper.unmatched.ofSource(batch.Records)); err != nil {
 			return err
 		}
 	}

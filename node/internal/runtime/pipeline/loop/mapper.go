@@ -47,6 +47,7 @@ type mapper struct {
 	changedAt  int
 	groupAt    int
 	grouping   *group.Grouping
+	unmatched  *unmatchedRows    // optional
 	targets    []pipeline.Target // as they are mapped before any request
 	examples   *lateMapping
 
@@ -68,6 +69,9 @@ func newMapper(run *pipeline.Run, in *pipeline.Integration, log *lookupLog) (m *
 		}
 	}
 	if err := m.startSteps(); err != nil {
+		return nil, err
+	}
+	if m.unmatched, err = newUnmatchedRows(m); err != nil {
 		return nil, err
 	}
 	if m.comparison, err = changed.New(run, in, m.metaOf); err != nil {
@@ -207,11 +211,16 @@ func (m *mapper) isFilteredOut(item *pipeline.Item) (_ bool, err error) {
 }
 
 // process returns the items that are mapped, skipped or invalid. The others wait for their group.
-func (m *mapper) process(items []*pipeline.Item) ([]*pipeline.Item, error) {
+func (m *mapper) process(items []*pipeline.Item) (done []*pipeline.Item, err error) {
 	if m.grouping != nil {
-		return m.collect(items)
+		done, err = m.collect(items)
+	} else {
+		done, err = items, m.complete(items, 0)
 	}
-	return items, m.complete(items, 0)
+	if err != nil {
+		return nil, err
+	}
+	return done, m.unmatched.note(items)
 }
 
 // resume passes items that the step changed has skipped through the later steps, none of which may be a group.

@@ -70,6 +70,9 @@ func previewOf(run *pipeline.Run, in *pipeline.Integration, batches pipeline.Bat
 			break
 		}
 	}
+	if err := p.addUnmatchedRows(); err != nil {
+		return nil, err
+	}
 	if err := m.eachGroup(p.settle); err != nil {
 		return nil, err
 	}

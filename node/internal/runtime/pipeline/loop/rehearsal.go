@@ -48,7 +48,7 @@ func (r *rehearsal) execute(input any) error {
 	if err != nil {
 		return err
 	}
-	for batch, err := range batches {
+	for batch, err := range r.unmatched.after(batches) {
 		if err == nil {
 			err = r.add(batch)
 		}

@@ -16,6 +16,7 @@ func (l *linker) importStep(v any) pipeline.Step {
 	step := pipeline.Step{
 		Query:  l.decode[*pipeline.Statement](description.Get("query")),
 		Replay: value.AsString(description.Get("replay")), Skips: value.IsTruthy(description.Get("skips")),
+		Field: value.AsString(description.Get("field")),
 	}
 	switch {
 	case description.Get("comparison") != nil:
@@ -39,7 +40,7 @@ func (l *linker) importStep(v any) pipeline.Step {
 }
 
 func (l *linker) exportStep(step *pipeline.Step) any {
-	shared := object("query", unlessZero(step.Query), "replay", unlessZero(step.Replay), "skips", unlessZero(step.Skips))
+	shared := object("query", unlessZero(step.Query), "replay", unlessZero(step.Replay), "skips", unlessZero(step.Skips), "field", unlessZero(step.Field))
 	switch {
 	case step.Changed != nil:
 		return special{"changed", shared.With("comparison", l.exportChanged(step.Changed))}
@@ -70,6 +71,9 @@ func (l *linker) importTransform(run *pipeline.Run, description *value.Object) *
 		Verify: l.link(description.Get("verify"), func(f callback) func() error {
 			return func() error { return errorOf(l.invoke(run, f)) }
 		}),
+		Unmatched: l.link(description.Get("unmatched"), func(f callback) func() ([]any, error) {
+			return func() ([]any, error) { return asList(l.invoke(run, f)) }
+		}),
 	}
 }
 
@@ -77,6 +81,7 @@ func (l *linker) exportTransform(t *pipeline.Transform) any {
 	members := object(
 		"announce", l.export(t.Announce, "vv", func(args arguments) (any, error) { return nil, t.Announce(args.at(0), args.meta(1)) }),
 		"verify", l.export(t.Verify, "", func(arguments) (any, error) { return nil, t.Verify() }),
+		"unmatched", l.export(t.Unmatched, "", func(arguments) (any, error) { return t.Unmatched() }),
 	)
 	return l.exportWith(t.Apply, "vv", members, func(args arguments) (any, error) { return t.Apply(args.at(0), args.meta(1)) })
 }

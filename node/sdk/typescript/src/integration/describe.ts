@@ -84,7 +84,7 @@ const statement = fields({ connection: data, sql: data });
 const source = callable(returning(during(batches)), { check: returning((changed) => changed && describeError(changed)), query: statement });
 
 const step = fields({
-  start: returning(during(callable(method, { announce: procedure, verify: procedure }))), query: statement, replay: data, skips: data,
+  start: returning(during(callable(method, { announce: procedure, verify: procedure, unmatched: method }))), query: statement, replay: data, skips: data, field: data,
   comparison: fields({ key: data, compare: data, fields: data, forgetAfter: data, read: method }),
   groupBy: method, totals: byName(fields({ op: data, type: data, value: method })), header: data, rows: data, streamed: data,
 });

@@ -113,6 +113,8 @@ export interface Source {
 export type Transform = ((record: Data, meta: Meta) => Data) & {
   /** Receives each record of a batch first. The transform is then called with the same records, in the same order. */
   announce?: (record: Data, meta: Meta) => void;
+  /** Returns the next batch of the records that follow those of the source, or none. They have the step's `field`, and start after it. */
+  unmatched?: () => Data[];
   /** It is not called. */
   evaluate?: (records: Data[]) => Data[] | undefined;
   /** Runs after each batch. It throws Invalid to fail the run before the batch is written. */
@@ -127,6 +129,8 @@ export interface Step {
   replay?: "computes" | "reads" | undefined;
   /** Whether it can skip a record. */
   skips?: boolean;
+  /** The field that it adds, if its transform has `unmatched`. */
+  field?: string;
   /** `log` is set in an attempt that stores its progress. */
   start(run: RunInfo, log?: LookupLog): Transform;
 }

@@ -28,6 +28,11 @@ type Encoder struct {
 	data   []byte
 	count  int
 	shapes map[*value.Shape]int
+
+	// In a [Table], the data has no shapes, so that each value can be decoded alone.
+	omitsShapes bool
+	omitted     []*value.Shape
+	distinct    value.Shapes
 }
 
 // Reset starts another list.
@@ -90,6 +95,10 @@ func (e *Encoder) shape(shape *value.Shape) {
 	}
 	if e.shapes == nil {
 		e.shapes = map[*value.Shape]int{}
+	}
+	if e.omitsShapes {
+		e.omitShape(shape)
+		return
 	}
 	e.shapes[shape] = len(e.shapes)
 	e.head(kindShape, len(shape.Keys()))

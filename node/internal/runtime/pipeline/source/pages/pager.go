@@ -43,6 +43,7 @@ type pager struct {
 	paging  *Paging
 	first   *value.Object // the request for the first page
 	yield   func([]any, error) bool
+	match   *verdict.Match // set for a lookup
 
 	digests map[[sha256.Size]byte]bool // of the pages so far
 	overlap *overlap
@@ -123,6 +124,12 @@ func (p *pager) load(request *value.Object, endStatuses []int) (page, error) {
 		Numbered: p.isNumbered(), KnowsNext: p.count > 0 || p.nextIn(next.body) != nil,
 		Skips: p.paging.Start != nil && *p.paging.Start > 1, Read: p.read,
 	}}
+	if p.match != nil {
+		expected.Match = *p.match
+	}
+	if p.match != nil && p.count == 0 {
+		expected.Role = verdict.Lookup
+	}
 	next.records, next.verdict, err = response.ReadRecords(p.run, p.options.get(), r, next.body, expected)
 	if err == nil && len(next.records) == 0 {
 		p.doubt = next.verdict.Doubt

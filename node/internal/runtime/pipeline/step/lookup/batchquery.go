@@ -27,7 +27,7 @@ var several = []any{value.Null, value.Null}
 type key struct {
 	id     any
 	params *value.Object
-	rows   []any // at most two matches; nil until they are known
+	rows   []any // at most two matches, except with [All]; nil until they are known
 }
 
 // batchQuery looks up the keys of a batch together. A key without a result here is left to the query for a single key.
@@ -154,6 +154,9 @@ func (q *batchQuery) parsable(keys []*key) ([]*key, error) {
 }
 
 func (q *batchQuery) match(keys []*key) error {
+	if q.OnSeveral == All {
+		return q.matchAll(keys)
+	}
 	for round := 0; round < maxRounds && len(keys) > 0; round++ {
 		limit := rowsPerKey * catalog.Padded(len(keys))
 		matches, count, err := q.read(keys, limit)
@@ -171,7 +174,7 @@ func (q *batchQuery) match(keys []*key) error {
 				undecided = append(undecided, k)
 			case matches[i] != nil:
 				k.rows = matches[i]
-			case q.dialect.mayRound == nil || !slices.ContainsFunc(k.params.Values(), q.dialect.mayRound):
+			case !q.mayRound(k.params):
 				k.rows = noRows
 			}
 		}
@@ -189,8 +192,8 @@ func (q *batchQuery) read(keys []*key, limit int) (matches [][]any, count int, e
 		for position := range strings.SplitSeq(value.String(value.Get(whole, positionColumn)), ",") {
 			switch i, err := strconv.Atoi(position); {
 			case err != nil || i >= len(keys): // no key matches, or one that pads the statement
-			case matches[i] == nil:
-				matches[i] = []any{row}
+			case matches[i] == nil || q.OnSeveral == All:
+				matches[i] = append(matches[i], row)
 			default:
 				matches[i] = several
 			}

@@ -198,15 +198,23 @@ func (p *picker) pick(row any) any {
 		}
 		o = elements.Object()
 	}
-	if p.from == nil || p.from != o.Shape() && !slices.Equal(p.from.Keys(), o.Keys()) {
-		p.choose(o.Keys())
-	}
-	p.from = o.Shape()
-	values := make([]any, len(p.indexes))
-	for i, index := range p.indexes {
-		values[i] = detach(o.Values()[index])
+	values := p.appendFields(make([]any, 0, len(p.indexes)), o)
+	for i, v := range values {
+		values[i] = detach(v)
 	}
 	return p.to.New(values)
+}
+
+// appendFields appends the values of a row's used fields, whose names are then those of to.
+func (p *picker) appendFields(values []any, row *value.Object) []any {
+	if p.from == nil || p.from != row.Shape() && !slices.Equal(p.from.Keys(), row.Keys()) {
+		p.choose(row.Keys())
+	}
+	p.from = row.Shape()
+	for _, index := range p.indexes {
+		values = append(values, row.Values()[index])
+	}
+	return values
 }
 
 func (p *picker) choose(keys []string) {

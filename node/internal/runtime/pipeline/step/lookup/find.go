@@ -11,13 +11,11 @@ import (
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/catalog"
 	"signalbox.internal/node/internal/runtime/pipeline/response"
+	"signalbox.internal/node/internal/runtime/pipeline/source/pages"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/library/sqleffect"
 	"signalbox.internal/node/service"
 )
-
-// maxMatches is sufficient to detect an ambiguous key.
-const maxMatches = 2
 
 // find returns the first matches of a key. Without an error, they are not nil.
 type find func(params *value.Object) ([]any, error)
@@ -38,25 +36,21 @@ func lacksCharacter(err error, params *value.Object) bool {
 func (s *step) finder(run *pipeline.Run) find {
 	switch {
 	case s.Table != nil:
-		return inTable(run, s.Table)
+		return s.inTable(run, s.Table)
 	case s.Query != nil:
 		return func(params *value.Object) ([]any, error) {
-			rows, err := firstRows(run, s.Query.Connection, s.Query.SQL, params)
+			rows, err := s.firstRows(run, s.Query.Connection, s.Query.SQL, params)
 			return rows, rejectingValues(run, err, params)
 		}
 	}
 	return func(params *value.Object) ([]any, error) { return s.byRequest(run, params) }
 }
 
-func firstRows(run *pipeline.Run, connection, sql string, params *value.Object) ([]any, error) {
-	found := noRows
-	err := run.Recoverably(connection, func(db pipeline.Executor) error {
-		for rows, err := range db.Select(sql, params, pipeline.SelectOptions{Size: maxMatches}) {
-			if found = append(found, rows...); err != nil || len(found) >= maxMatches {
-				return err
-			}
-		}
-		return nil
+func (s *step) firstRows(run *pipeline.Run, connection, sql string, params *value.Object) (found []any, _ error) {
+	options := pipeline.SelectOptions{Size: min(s.maxMatches(), pipeline.BatchSize)}
+	err := run.Recoverably(connection, func(db pipeline.Executor) (err error) {
+		found, err = s.collect(run, db.Select(sql, params, options))
+		return err
 	})
 	return found, err
 }
@@ -68,7 +62,7 @@ func rejectingValues(run *pipeline.Run, err error, params *value.Object) error {
 	})
 }
 
-func inTable(run *pipeline.Run, table *Table) find {
+func (s *step) inTable(run *pipeline.Run, table *Table) find {
 	var sql string
 	return func(params *value.Object) ([]any, error) {
 		if anyEmpty(params) {
@@ -79,7 +73,7 @@ func inTable(run *pipeline.Run, table *Table) find {
 			for i := range tests {
 				tests[i] += " = :c" + strconv.Itoa(i)
 			}
-			sql = fmt.Sprintf("SELECT %s FROM %s WHERE %s LIMIT %d", table.selection(""), table.name(), strings.Join(tests, " AND "), maxMatches)
+			sql = fmt.Sprintf("SELECT %s FROM %s WHERE %s LIMIT %d", table.selection(""), table.name(), strings.Join(tests, " AND "), s.maxMatches())
 		}
 		var values value.Builder
 		for i, v := range params.Values() {
@@ -89,7 +83,7 @@ func inTable(run *pipeline.Run, table *Table) find {
 			values.Set("c"+strconv.Itoa(i), v)
 		}
 		bound := values.Object()
-		rows, err := firstRows(run, table.Connection, sql, bound)
+		rows, err := s.firstRows(run, table.Connection, sql, bound)
 		// The query only compares, so a value that its column cannot represent equals no row.
 		if lacksCharacter(err, bound) {
 			return noRows, nil
@@ -104,14 +98,20 @@ func (s *step) byRequest(run *pipeline.Run, params *value.Object) ([]any, error)
 	}
 	get := *s.Request
 	inPath, query := response.SplitParams(get.Path, params)
-	expected := verdict.Expectation{Role: verdict.Lookup, Match: verdict.Match{Fields: s.Fields, First: s.OnSeveral == First}}
+	request := value.Of("params", inPath, "query", query, "method", "GET", "path", get.Path)
+	expected := verdict.Expectation{Role: verdict.Lookup, Match: verdict.Match{Fields: s.Fields, First: s.OnSeveral == First, All: s.OnSeveral == All}}
+	if s.Paging != nil {
+		options := &pages.Options{Connection: get.Connection, Path: get.Path, Records: get.Records, AllowPartial: get.AllowPartial, Paging: s.Paging}
+		rows, err := s.collect(run, pages.Matches(run, options, request, expected.Match))
+		return rows, run.Rejecting(err, func(e *service.Error) bool { return e.Code == service.CodeArguments })
+	}
 	return response.Repeating(run, get.Connection, func() ([]any, error) {
-		r, err := response.Request(run, get.Connection, value.Of("params", inPath, "query", query, "method", "GET", "path", get.Path))
+		r, err := response.Request(run, get.Connection, request)
 		if err != nil {
 			return nil, run.Rejecting(err, pipeline.Unsendable)
 		}
 		records, _, err := response.ReadRecords(run, get, r, response.BodyOf(get, r), expected)
-		return append([]any{}, records[:min(len(records), maxMatches)]...), err
+		return append([]any{}, records[:min(len(records), s.maxMatches())]...), err
 	})
 }
 

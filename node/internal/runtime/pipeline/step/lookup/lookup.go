@@ -23,21 +23,47 @@ type step struct {
 	field string
 	// mysql is the latest statement for MySQL. Most batches are full, and building one takes longer than reading its rows.
 	mysql mysqlStatement
+	// settled is the latest file that was stable, so that further runs need not wait for it.
+	settled fileVersion
+
+	key      tableKey
+	keyOrder func(a, b any) int // set by [step.inKeyOrder]
 }
 
 // New returns the step that adds the matching row as a field, such as $customer. With Each and [Skip], one element
 // without a match skips the record.
 func New(field string, options Options) pipeline.Step {
 	s := &step{Options: options, field: field}
+	if s.OnSeveral == All {
+		s.OnMissing = cmp.Or(s.OnMissing, Empty)
+	}
 	s.OnMissing, s.OnSeveral = cmp.Or(s.OnMissing, Reject), cmp.Or(s.OnSeveral, Reject)
 	if s.Query != nil {
 		s.Query = new(*s.Query) // it retains its effect
 	}
 	result := pipeline.Step{Start: s.start, Query: s.Query, Skips: s.OnMissing == Skip}
-	if s.Table != nil {
+	if s.Table != nil || s.File != nil {
 		result.Replay = pipeline.Reads
 	}
+	if s.File != nil && s.File.Blank != nil {
+		result.Field = field
+	}
 	return result
+}
+
+// IsOutcome reports whether the code of a rejection means that a lookup has searched for the record's key.
+func IsOutcome(code string) bool {
+	return code == noMatch.Code || code == severalMatches.Code || code == tooManyMatches.Code
+}
+
+func (s *step) name() string { return s.field[min(1, len(s.field)):] }
+
+// fieldsIn returns the fields of a row that a run needs, or nil for all.
+func (s *step) fieldsIn(run *pipeline.Run) []string {
+	if run.Preview {
+		return nil
+	}
+	return s.Fields
 }
 
 // accepts reports whether a record with these matches is valid.
@@ -48,15 +74,18 @@ func (s *step) accepts(rows []any) bool {
 	case 1:
 		return true
 	}
-	return s.OnSeveral != Reject
+	return s.OnSeveral == First || s.OnSeveral == All && len(rows) <= maxListed
 }
 
 func (s *step) rejection(params *value.Object, rows []any) error {
+	if s.OnSeveral == All && len(rows) > maxListed {
+		return tooManyMatches.New("field", s.name(), "limit", maxListed, "value", reject.Values(params))
+	}
 	reason, inTable := severalMatches, severalRows
 	if len(rows) == 0 {
 		reason, inTable = noMatch, noRow
 	}
-	name := s.field[min(1, len(s.field)):]
+	name := s.name()
 	if s.Table == nil {
 		return reason.New("field", name, "value", reject.Values(params))
 	}
@@ -73,10 +102,21 @@ type matcher struct {
 }
 
 func (s *step) start(run *pipeline.Run, log pipeline.LookupLog) (*pipeline.Transform, error) {
-	fields := s.Fields
-	if run.Preview {
-		fields = nil
+	switch {
+	case s.File != nil:
+		return s.startFile(run), nil
+	case s.Table != nil && s.OnSeveral == All:
+		ordered, err := s.inKeyOrder(run)
+		if err != nil {
+			return nil, err
+		}
+		return ordered.startCached(run, log), nil
 	}
+	return s.startCached(run, log), nil
+}
+
+func (s *step) startCached(run *pipeline.Run, log pipeline.LookupLog) *pipeline.Transform {
+	fields := s.fieldsIn(run)
 	cache := newCache(run, s.finder(run), fields)
 	m := &matcher{step: s, run: run, find: cache.find}
 	if s.Query != nil {
@@ -91,7 +131,7 @@ func (s *step) start(run *pipeline.Run, log pipeline.LookupLog) (*pipeline.Trans
 		m.notation = notation.NewLookupNotation(s.field, s.Notations)
 		transform.Verify = m.notation.Verify
 	}
-	return transform, nil
+	return transform
 }
 
 func (m *matcher) apply(record any, meta *pipeline.Meta) (any, error) {
@@ -100,7 +140,7 @@ func (m *matcher) apply(record any, meta *pipeline.Meta) (any, error) {
 		if err != nil {
 			return nil, err
 		}
-		return m.match(params, nil)
+		return m.match(params, nil, record, meta)
 	})
 }
 
@@ -118,24 +158,32 @@ func (m *matcher) add(record any, match func(item any) (any, error)) (any, error
 }
 
 // match returns the value of the field for a key. rows are its matches, or nil if they are not known yet.
-func (m *matcher) match(params *value.Object, rows []any) (_ any, err error) {
+func (m *matcher) match(params *value.Object, rows []any, record any, meta *pipeline.Meta) (_ any, err error) {
 	if rows == nil {
 		if rows, err = m.find(params); err != nil {
 			return nil, err
 		}
 	}
-	first := value.Null
-	if len(rows) > 0 {
-		first = rows[0]
+	used := rows
+	if m.OnSeveral != All {
+		used = rows[:min(len(rows), 1)]
 	}
-	if m.notation != nil && first != value.Null {
-		m.notation.Add(first)
+	for i := 0; m.notation != nil && i < len(used); i++ {
+		if used[i] != value.Null {
+			m.notation.Add(used[i])
+		}
 	}
 	if !m.accepts(rows) {
 		return nil, m.rejection(params, rows)
 	}
 	m.isMissing = m.isMissing || len(rows) == 0
-	return first, nil
+	switch {
+	case m.OnSeveral == All:
+		return m.listOf(rows, record, meta)
+	case len(rows) == 0:
+		return value.Null, nil
+	}
+	return rows[0], nil
 }
 
 // batch computes the keys of a batch when it is announced, and finds them all before its first record is transformed.
@@ -184,7 +232,7 @@ func (b *batch) announce(record any, meta *pipeline.Meta) (err error) {
 	return nil
 }
 
-func (b *batch) apply(record any, _ *pipeline.Meta) (_ any, err error) {
+func (b *batch) apply(record any, meta *pipeline.Meta) (_ any, err error) {
 	if b.results == nil {
 		if b.results, err = b.cache.findAll(b.keys, b.query); err != nil {
 			return nil, err
@@ -198,6 +246,6 @@ func (b *batch) apply(record any, _ *pipeline.Meta) (_ any, err error) {
 			return nil, keys.rejection
 		}
 		keys.start++
-		return b.match(b.keys[i], b.results[i])
+		return b.match(b.keys[i], b.results[i], record, meta)
 	})
 }

@@ -1,0 +1,33 @@
+import type { lookups as en } from '../en/lookups'
+import type { Text } from '../text'
+
+export const lookups = {
+  'builder.lookup.file': 'Dateiname',
+  'builder.lookup.file.help': 'Er kann Teile des Dateinamens der Quelle enthalten. Die Datei bleibt, wo sie ist.',
+  'builder.lookup.maxWait': 'Höchstens so lange auf die Datei warten',
+  'builder.lookup.noColumns': 'Die Spalten erscheinen, sobald die zum Beispiel gehörende Datei im Ordner liegt.',
+  'builder.lookup.settle': 'Zeit ohne Änderung vor dem Lesen',
+  'builder.lookup.settle.default': 'Wie bei der Quelle, sonst 10s',
+  'builder.lookup.unmatched': 'Zeilen ohne passenden Datensatz',
+  'builder.option.job.join-files': 'Zwei Dateien zusammenführen',
+  'builder.option.job.join-files.help': 'Zeilen über einen Schlüssel zuordnen und die ohne Gegenstück auflisten.',
+  'builder.option.lookup.file': 'Datei',
+  'builder.option.outcome.all': 'Alle als Liste verwenden',
+  'builder.option.outcome.all.help': 'Bis zu 10.000 Zeilen je Datensatz.',
+  'builder.option.unmatched.add': 'Als Datensätze anfügen',
+  'builder.option.unmatched.add.help': 'Sie folgen auf den letzten Datensatz; die Felder der Quelle sind leer.',
+  'builder.option.unmatched.ignore': 'Ignorieren',
+  'builder.problem.lookup_in_source': 'Der Name passt zum Muster {pattern} der Quelle, sodass die Datei als Eingabe abgeholt würde. Schränken Sie das Muster ein oder wählen Sie einen anderen Namen oder Ordner.',
+  'builder.problem.lookup_wait': 'Geben Sie eine Dauer von höchstens 24h an, etwa 10m.',
+  'builder.problem.unmatched_each': 'Eine Zeile ohne Treffer wird ein Datensatz und kann daher nicht den Elementen einer Liste hinzugefügt werden. Schlagen Sie einmal je Datensatz nach oder machen Sie diese Elemente zu den Datensätzen.',
+  'builder.problem.unmatched_format': 'Eine Zeile ohne Treffer kann kein Datensatz im Format {format} werden. Ignorieren Sie solche Zeilen.',
+  'builder.problem.unmatched_order': 'Nur wenn das Nachschlagen jeden Datensatz sieht, sind die Zeilen ohne Treffer bekannt. Verschieben Sie diesen Schritt vor das Erkennen von Änderungen und das Gruppieren.',
+  'cause.lookup_file_growing': 'Die Suche {field} braucht die Datei {file} in {connection}, die noch geschrieben wird. Senden Sie die Eingabe erneut, wenn sie vollständig ist, oder lassen Sie die Suche länger warten.',
+  'cause.lookup_file_invalid': 'Die Suche {field} kann die Datei {file} nicht verwenden: {reason}',
+  'cause.lookup_file_missing': 'Die Suche {field} braucht die Datei {file} in {connection}, die fehlt oder leer ist. Stellen Sie sie bereit und senden Sie die Eingabe erneut, oder korrigieren Sie den Namen.',
+  'cause.lookup_too_many': 'Die Suche {field} findet mehr als {limit} Treffer zu {value}. Vergleichen Sie weitere Spalten.',
+  'cause.unmatched_unknown': 'Die Suche {field} würde die Zeilen eines abgelehnten Datensatzes als Zeilen ohne Treffer melden; daher ist die Eingabe fehlgeschlagen. Korrigieren Sie diesen Datensatz: {first}',
+  'parts.setting.max_wait': 'Längste Wartezeit',
+  'parts.setting.settle': 'Zeit ohne Änderung',
+  'parts.setting.unmatched': 'Zeilen ohne passenden Datensatz',
+} satisfies Record<keyof typeof en, Text>

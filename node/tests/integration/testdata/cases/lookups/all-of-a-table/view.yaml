@@ -1,0 +1,18 @@
+version: 1
+name: join
+source:
+  channel: {transport: file, connection: inbox}
+  format: csv
+steps:
+  - name: lines
+    lookup:
+      table: {connection: db, driver: sqlite, table: listed, match: {order_id: id}}
+      on_several: all
+      on_missing: skip
+targets:
+  - name: api
+    connection: api
+    http: {method: POST, path: /a}
+    fields:
+      - {to: json.id, value: id}
+      - {to: "json.items[]", value: "$lines[].item"}

@@ -1,0 +1,14 @@
+about: Records get their row of the file with the same stem, which stays in place. Its unmatched rows follow, including one without a key.
+runs:
+  - existing: {monday.stock: "Article;Qty\nC;3\n A ;1\n;9\nb;7\n"}
+    input: {name: monday.csv, text: "sku,name\nA,Lamp\nB,Plug\n,Loose\n"}
+    counts: {written: 6}
+    files: {monday.out: "sku,name,qty\nA,Lamp,1\nB,Plug,\n,Loose,\nC,,3\n,,9\nb,,7\n"}
+  - about: The next input has another file.
+    existing: {tuesday.stock: "Qty,Article\n5,A\n"}
+    input: {name: tuesday.csv, text: "sku,name\nA,Lamp\n"}
+    counts: {written: 1}
+    files: {tuesday.out: "sku,name,qty\nA,Lamp,5\n"}
+  - about: An input without records adds nothing.
+    input: {name: monday.csv, text: "sku,name\n"}
+    counts: {}

@@ -1,0 +1,16 @@
+version: 1
+name: join
+source:
+  channel: {transport: file, connection: inbox}
+  format: csv
+steps:
+  - name: stock
+    lookup:
+      file: {connection: out, name: stock.txt, format: csv, match: {Article: sku}, max_wait: 0s, min_records: 2}
+targets:
+  - name: api
+    connection: api
+    http: {method: POST, path: /a}
+    fields:
+      - {to: json.sku, value: {op: first, args: [sku, $stock.Article]}}
+      - {to: json.qty, value: $stock.Qty, type: integer}
