@@ -68,7 +68,7 @@ func TestEditorJoinsFiles(t *testing.T) {
 
 	kittest.Check(t, os.WriteFile(filepath.Join(folder, "monday.txt"), []byte("Article;Weight\nC;3,25\nA;1,5\n"), 0o600))
 	d.has(describe().Model.Steps, `{"path":"Article","type":"text"}`, `{"path":"Weight","type":"decimal","read":"comma"}`)
-	d.set(`{"steps":[{"lookup":{"file":{"match":{"Article":{"from":"sku"}}}}}]}`)
+	d.set(`{"steps":[{"lookup":{"on_missing":"empty","file":{"match":{"Article":{"from":"sku"}}}}}]}`)
 	d.has(d.preview(), `"source":{"count":2,`, `"steps":[{"count":3,`, `"$other":{"Article":"C","Weight":"3,25"}`, `"problems":[]`)
 	d.save()
 }

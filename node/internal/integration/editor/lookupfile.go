@@ -73,5 +73,5 @@ func (d *describer) fileRows(ctx context.Context, index int) (rows []json.RawMes
 // joinFiles starts with a second file that has the name of the source's. Its connection must exist for a preview.
 func joinFiles(m *model.Model) {
 	file := &model.LookupFile{Name: "{$meta.stem}.txt", Format: "csv", Match: map[string]model.Value{}}
-	m.Steps = append(m.Steps, model.Step{Name: "other", Lookup: &model.Lookup{File: file, OnMissing: "empty", Unmatched: "add"}})
+	m.Steps = append(m.Steps, model.Step{Name: "other", Lookup: &model.Lookup{File: file, Unmatched: "add"}})
 }
