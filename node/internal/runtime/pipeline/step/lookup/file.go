@@ -108,7 +108,7 @@ func (f *fileLookup) load() error {
 		f.index, f.err = f.readStable()
 	}
 	if reject.Is(f.err) && f.senderWaits() { // its input is not the cause, so it should try again
-		return service.Errorf(http.StatusServiceUnavailable, service.CodeOutgoing, "%s", f.run.Sentence(f.err))
+		return service.Errorf(http.StatusServiceUnavailable, service.CodeOutDown, "%s", f.run.Sentence(f.err))
 	}
 	return f.err
 }
