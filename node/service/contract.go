@@ -29,6 +29,9 @@ type Spec struct {
 	// pass such requests to it instead of responding themselves.
 	Options bool
 
+	// API is set if the service builds its own HTTP responses. Input and Output are then nil.
+	API *API `json:",omitempty"`
+
 	// Workflow is set if calling the service starts a run of a workflow.
 	Workflow *WorkflowSpec `json:",omitempty"`
 }
@@ -90,6 +93,7 @@ type Reply struct {
 	ContentType string      // with Raw: its type
 	Raw         []byte      // sent as it is in place of the JSON; nil means the JSON
 	Blob        *Blob       // streamed instead of the JSON; see [Call.SendBlob]. Only a caller that set [Call.Blobs] gets it
+	Expected    bool        // the status is an ordinary result, so the message is done even if it is 400 or above
 }
 
 // User says who calls: the security definition that matched and the name it gave.
@@ -127,6 +131,10 @@ type Call struct {
 	// External marks a topic's message that an API client has published. It never counts as a message
 	// that the node has built, so no undeclared field is omitted from it.
 	External bool
+
+	// OnlyReplies is set by a service whose only purpose is its response. A resend would reach no caller, so a failure
+	// is left to the sender.
+	OnlyReplies bool
 
 	// Listed marks a root call that is part of a [Task] of its caller, so the invoker adds none.
 	Listed bool

@@ -5908,6 +5908,8 @@ export interface IntegrationLookupFile {
 export interface IntegrationModel {
   version: number;
   name: string;
+  /** what it does, for the OpenAPI document and for MCP clients */
+  doc?: string;
   /** default: NAME.run */
   service?: string;
   source: IntegrationSource;
@@ -5978,6 +5980,8 @@ export interface IntegrationSourceField {
   optional?: boolean;
   /** as in [Value], for each use of the field */
   read?: string;
+  /** what it means, as in [Model] */
+  doc?: string;
 }
 
 /** Query is a SQL query with named parameters. */
@@ -6089,6 +6093,12 @@ export interface IntegrationSort {
   type?: string;
 }
 
+/** Reply is the response to the HTTP request that has started the run. Its fields are below json, xml, text or headers. */
+export interface IntegrationReply {
+  /** default: 200 */
+  status?: number;
+}
+
 /** Stage lists what a step or a target can refer to. */
 export interface IntegrationStage {
   fields: IntegrationSourceField[];
@@ -6115,11 +6125,11 @@ export interface IntegrationOp {
   type: string;
 }
 
-/** Target has one of SQL, HTTP, SOAP, File, Mail, Publish and HL7. */
+/** Target has one of SQL, HTTP, SOAP, File, Mail, Publish, HL7 and Reply. */
 export interface IntegrationTarget {
   /** unique in the integration */
   name: string;
-  /** empty for a topic */
+  /** empty for a topic or a reply */
   connection?: string;
   /** applies to each result */
   when?: IntegrationCondition;
@@ -6138,6 +6148,7 @@ export interface IntegrationTarget {
   mail?: IntegrationMail;
   publish?: IntegrationPublish;
   hl7?: IntegrationHL7;
+  reply?: IntegrationReply;
   queue?: boolean;
   /** of a queue: continue (the default) or stop */
   on_reject?: string;

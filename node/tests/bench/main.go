@@ -41,7 +41,7 @@ func Main() {
 		return
 	}
 	short := flag.Bool("short", false, "measure for a second each, to see that it works")
-	only := flag.String("only", "start,requests,typescript,mapping,python,noting,convert,outgoing,deploy,odb,cluster,scale,gossip,hop,figures", "measure only these groups of figures")
+	only := flag.String("only", "start,requests,typescript,mapping,python,noting,convert,outgoing,reply,deploy,odb,cluster,scale,gossip,hop,figures", "measure only these groups of figures")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
 	defer stop()
@@ -76,6 +76,7 @@ func run(ctx context.Context, short bool, only string) error {
 		{"noting", b.noting, false},
 		{"convert", b.convert, true},
 		{"outgoing", b.outgoing, false},
+		{"reply", b.reply, true},
 		{"deploy", b.deploy, false},
 		{"odb", b.odb, false},
 		{"cluster", b.cluster, true},

@@ -78,4 +78,5 @@ export const parts = {
   'parts.type.group': 'Gruppierung',
   'parts.type.lookup': 'Nachschlagen',
   'parts.type.publish': 'Topic',
+  'parts.type.reply': 'Antwort',
 } satisfies Record<keyof typeof en, Text>

@@ -77,4 +77,5 @@ export const parts = {
   'parts.type.group': 'Grouping',
   'parts.type.lookup': 'Lookup',
   'parts.type.publish': 'Topic',
+  'parts.type.reply': 'Reply',
 } satisfies Record<string, Text>

@@ -284,7 +284,7 @@ func mergeSourceFields(stored, found []model.SourceField, removed []string) []mo
 			found = append(found, old)
 		case i >= 0:
 			found[i].Type, found[i].Optional = cmp.Or(old.Type, found[i].Type), old.Optional
-			found[i].Read = old.Read
+			found[i].Read, found[i].Doc = old.Read, old.Doc
 		}
 	}
 	return found

@@ -46,6 +46,7 @@ func CheckConnections(snap *odb.Snapshot, m model.Model) error {
 			c.require(at, t.Connection, "", "smtp")
 		case t.HL7 != nil:
 			c.require(at, t.Connection, "", "tcp")
+		case t.IsReply():
 		case t.Publish.Broker != "topic":
 			c.require(at, t.Connection, "", t.Publish.Broker)
 		}

@@ -60,7 +60,7 @@ func (d *describer) target(ctx context.Context, t *model.Target) error {
 	}
 	// A target is new if none of its mappings apply.
 	isNew := !slices.ContainsFunc(t.Fields, func(f model.Field) bool { return isMapped(f) && (open || indexOf(fields, f.To) >= 0) })
-	if isNew {
+	if isNew && !t.IsReply() {
 		if err := d.proposeUnit(t, fields); err != nil {
 			return err
 		}
@@ -76,7 +76,9 @@ func (d *describer) target(ctx context.Context, t *model.Target) error {
 	previous := t.Fields
 	propose.MatchResponses(fields, d.earlierResponses())
 	d.mergeFields(t, fields, source, isNew || d.in.Match)
-	propose.FollowRows(t, source, d.groupBy())
+	if !t.IsReply() {
+		propose.FollowRows(t, source, d.groupBy())
+	}
 	if t.SQL != nil && (newTable || d.in.Match) {
 		proposeKey(t, d.out.Keys)
 	}
@@ -93,6 +95,8 @@ func (d *describer) declaredFields(ctx context.Context, t *model.Target) (fields
 	switch {
 	case t.SQL != nil:
 		return d.tableFields(ctx, t)
+	case t.IsReply():
+		return replyFields(t)
 	case t.HTTP != nil && (d.in.Document != "" || t.HTTP.Operation != ""):
 		fields, err = d.operationFields(t)
 		return fields, false, err
@@ -189,12 +193,15 @@ func (d *describer) derivedFields(t *model.Target, source []model.SourceField, i
 		return fields
 	}
 	output, prefix := outputOf(t), ""
-	if t.HTTP != nil {
+	if t.HTTP != nil || t.IsReply() {
 		prefix = "json."
 	} else if output != nil && output.Format == "xml" {
 		prefix = "record."
 	}
 	derived := propose.FromSource(source, t.Each, !isFlat(t))
+	if t.IsReply() {
+		derived = proposeReplyFields(d.out.Model, t, source)
+	}
 	retainNotation(d.out.Model.Source, output, derived, isNew)
 	derived = withoutGroupValues(output, derived, d.groupBy())
 	retainText(d.out.Model.Source, t, derived)

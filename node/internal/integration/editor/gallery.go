@@ -48,6 +48,7 @@ func Gallery(name, zone, address string) integrationapi.Gallery {
 			start("account-and-contact", csv, toAccountAndContact),
 			start("route", csv, toRoutes),
 			start("webhook-to-queue", fromWebhook, toTopic),
+			start("table-api", tableAPI),
 			start("hl7-to-table", fromHL7, onlyAdmissions, toTable),
 			start("route-hl7", fromHL7, toReceivers),
 			start("readings-to-table", fromBroker("mqtt"), withDeviceAndTime, toTable),
@@ -60,7 +61,7 @@ func Gallery(name, zone, address string) integrationapi.Gallery {
 		},
 		Targets: []integrationapi.Starter{
 			start("sql", toTable), start("http", toAPI), start("soap", toSOAP), start("file", toCSV), start("mail", toMail), start("publish", toTopic),
-			start("hl7", toHL7),
+			start("hl7", toHL7), start("reply", toReply),
 		},
 	}
 }

@@ -14,7 +14,11 @@ func TestGalleryHasNoSafetyPresets(t *testing.T) {
 		`on_reject|on_no_ack|lost|overlap|attempts|oldest_first|settle|buffer|wait_throttled|final_ae|confirm_timeout)":`)
 	gallery := Gallery("new", "UTC", "127.0.0.1:2575")
 	for _, starter := range slices.Concat(gallery.Items, gallery.Sources, gallery.Targets) {
-		if found := safety.FindAllString(string(toJSON(starter)), -1); found != nil {
+		found := safety.FindAllString(string(toJSON(starter)), -1)
+		if starter.Model.Replies() { // a missing row is a result there, which the reply 404 needs
+			found = slices.DeleteFunc(found, func(key string) bool { return key == `"on_missing":` })
+		}
+		if len(found) > 0 {
 			t.Errorf("%s: got the settings %v; make their values the defaults instead", starter.ID, found)
 		}
 	}

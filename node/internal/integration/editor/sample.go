@@ -40,6 +40,9 @@ func sampleOf(m model.Model, given *integrationapi.Sample) (s integrationapi.Sam
 	if isEmpty(s) {
 		s.Records = m.Sample
 	}
+	if isEmpty(s) && needsNoBody(m) {
+		s.Records = "[{}]"
+	}
 	return s
 }
 

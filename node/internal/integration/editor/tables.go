@@ -153,6 +153,7 @@ func (d *describer) lookup(ctx context.Context, index int) error {
 				table.Match[name] = *fields[indexOf(fields, columnPath(name))].Value
 			}
 		}
+		matchPathParameter(d.out.Model, table, d.out.Keys)
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/textfile"
 )
@@ -61,9 +62,17 @@ func codeOf(files map[string][]byte, m model.Model, err error) deploy.Generated 
 		warnings = nil
 	}
 	return deploy.Generated{
-		Files: replacements(files, result), Direct: Direct(files, result), Warnings: warnings,
+		Files: replacements(files, result), Direct: Direct(files, result), APIs: apisOf(result), Warnings: warnings,
 		Differences: func(snap *odb.Snapshot) []engine.Message { return differences(snap, result) },
 	}
+}
+
+func apisOf(result generate.Result) map[string]*service.API {
+	apis := map[string]*service.API{}
+	for _, s := range result.Services {
+		apis[s.Name] = s.API
+	}
+	return apis
 }
 
 // IsEdited reports whether code that a node runs was changed or removed manually.

@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"slices"
+	"strconv"
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
@@ -31,6 +32,8 @@ func destinationOf(t model.Target) targetDestination {
 		return at("mail", t.Mail.To...)
 	case t.HL7 != nil:
 		return at("hl7")
+	case t.IsReply():
+		return at("reply", strconv.Itoa(t.Reply.StatusOrDefault()))
 	case t.Publish != nil:
 		return at(t.Publish.Broker, t.Publish.Exchange, t.Publish.Topic)
 	}

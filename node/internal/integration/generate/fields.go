@@ -49,6 +49,7 @@ func (g *generator) declareSource() {
 	typesColumns := g.m.Source.Decimal == "comma" && readsDatabase(g.m.Source)
 	for i, f := range fields {
 		at := index("source.fields", i)
+		g.limit(at+".doc", len(f.Doc), maxDoc)
 		if p := g.fieldPath(at+".path", f.Path); p != nil {
 			o := operand{typ: cmp.Or(g.choice(at+".type", f.Type, types), "text"), notation: fromSource}
 			if isNumber(o.typ) && typesColumns {

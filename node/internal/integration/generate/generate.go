@@ -125,6 +125,9 @@ type generator struct {
 	tests       []string
 	testsHL7    bool // a test needs [hl7TestImports]
 
+	replies        []describedReply
+	parameterNames map[string][]string // those of $meta.params and $meta.query that are read
+
 	responses []response // of the targets so far
 	late      lateness
 	lateRoute *response // the last one on which the condition of a target depends
@@ -133,6 +136,8 @@ type generator struct {
 func newGenerator(m model.Model) *generator {
 	g := &generator{m: m, anyValue: &valuesCheck{}, known: map[string]origin{}, report: report{problems: []model.Problem{}}}
 	g.computeSteps, g.onlyEmptySteps, g.computedStates = map[string]int{}, map[int]bool{}, map[int]expr.Expr{}
+	g.parameterNames = map[string][]string{}
+	g.limit("doc", len(m.Doc), maxDoc)
 	if m.Version != 0 {
 		g.choice("version", strconv.Itoa(m.Version), strconv.Itoa(model.Version))
 	}

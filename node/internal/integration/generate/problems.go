@@ -69,6 +69,18 @@ var messages = map[string]string{
 	"hl7_not_in_example": "the example has no segment {name}; add one to it",
 	"hl7_value":          "requires either a value or clear",
 
+	// Replies.
+	"reply_source":    "requires an HTTP source whose caller waits for the result, so without async, a WebSocket or SOAP",
+	"reply_order":     "follows a reply, which is sent after all other targets have the record; list the replies last",
+	"reply_last":      "would leave the other records without a reply; remove it, or add a last reply without a condition",
+	"reply_condition": "is required, because the later replies would never be sent",
+	"reply_bodiless":  "permits no body; choose another status, or map only headers",
+	"reply_field":     `"{path}" must be json.PATH, xml.ROOT.PATH, text or headers.NAME`,
+	"reply_body":      `"{path}" cannot be part of a reply whose body is {body}; use one of json, xml and text`,
+	"reply_root":      `"{path}" would be a second root element; put all fields below one, as in xml.order.id`,
+	"reply_header":    `"{name}" is no valid name of a header, or the node sets it; choose another`,
+	"reply_type":      "must be a constant media type such as text/csv, without a charset other than utf-8",
+
 	// Queues. The last two are warnings.
 	"queue_response": "a target with a queue is sent to later, so it cannot provide a response; remove one of the two",
 	"queue_bytes":    "a queue cannot store content that is not parsed; remove the queue",

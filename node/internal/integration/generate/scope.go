@@ -143,6 +143,7 @@ func (g *generator) readMeta(s scope, at string, p model.Path) operand {
 	i := slices.IndexFunc(fields, func(f model.SourceField) bool { return f.Path == value.label })
 	g.usesFileName = g.usesFileName || fileNameMeta.MatchString(value.label)
 	isParameter := len(p) == 3 && among(p[1].Name, "params, query") && transportOf(g.m.Source) == "http"
+	g.noteParameter(p)
 	switch {
 	case i >= 0 && value.label == "$meta.date": // a sample, or a record that an earlier release has rejected, can lack it
 		value.code, value.typ = expr.Meta("date").Or(expr.Meta("time")), fields[i].Type

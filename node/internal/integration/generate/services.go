@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -13,12 +14,13 @@ type Service struct {
 	Queue              int  // the index of the queue that it delivers, or -1 if it runs the integration
 	OmitsTCPResult     bool // it returns nothing for a TCP message, because a result would replace the acknowledgement
 	Uses               []service.Use
+	API                *service.API // nil unless it replies
 }
 
 // services returns the main service, followed by those of the queues. It requires all targets.
 func (g *generator) services(main string) []Service {
 	all := []Service{{
-		Name: main, Doc: "Runs the integration " + g.m.Name + ".", Timeout: serviceTimeout,
+		Name: main, Doc: cmp.Or(g.m.Doc, "Runs the integration "+g.m.Name+"."), Timeout: serviceTimeout, API: g.api(),
 		Queue: -1, OmitsTCPResult: transportOf(g.m.Source) == "tcp", Uses: g.uses,
 	}}
 	for i, q := range g.queues {

@@ -56,7 +56,7 @@ func (t *target) nullOf(f field) any {
 	switch {
 	case t.patch != nil:
 		return hl7Null
-	case t.HTTP != nil && f.path[0].Name != "json":
+	case t.HTTP != nil && f.path[0].Name != "json", t.isReplyText(f):
 		return nil
 	case format == "form":
 		return ""
@@ -77,6 +77,8 @@ func (t *target) documentFormat() string {
 	switch {
 	case t.SOAP != nil:
 		return "soap"
+	case t.IsReply() && replyBody(t.fields) == "xml":
+		return "xml"
 	case output != nil && output.Format == "xml", t.HTTP != nil && strings.Contains(t.HTTP.MediaType, "xml"):
 		return "xml"
 	case t.HTTP != nil && (strings.Contains(t.HTTP.MediaType, "urlencoded") || strings.HasPrefix(t.HTTP.MediaType, "multipart/")):

@@ -192,9 +192,9 @@ func (g *generator) fieldValue(s scope, t *target, f field) expr.Expr {
 				p.At = f.at
 				g.add(p)
 			}
-		case t.HTTP != nil && f.path[0].Name == "json":
+		case (t.HTTP != nil || t.IsReply()) && f.path[0].Name == "json":
 			o.label = strings.TrimPrefix(o.label, "json.")
-		case t.HTTP != nil:
+		case t.HTTP != nil, t.IsReply():
 			context.Output = columns.Text
 		}
 		isCopy := f.Value.From != "" && f.Value.Default == "" && !f.Exact && !strings.Contains(f.Value.From, "$")

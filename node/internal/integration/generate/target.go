@@ -32,6 +32,7 @@ func (c *valuesCheck) ofRecord() expr.Expr {
 type target struct {
 	model.Target
 	at      string
+	index   int
 	context columns.Context
 	flat    bool // its results are rows
 	fields  []field
@@ -57,9 +58,10 @@ func (g *generator) targets() (targets []pipeline.Target) {
 	if len(g.m.Targets) == 0 {
 		g.fail("targets", "required")
 	}
+	g.checkReplyOrder()
 	var values []model.Path // that any target maps
 	for i, spec := range g.m.Targets {
-		t, earlier := &target{Target: spec, at: index("targets", i)}, g.m.Targets[:i]
+		t, earlier := &target{Target: spec, at: index("targets", i), index: i}, g.m.Targets[:i]
 		g.limit(t.at+".name", len(g.require(t.at+".name", t.Name)), 100)
 		if slices.ContainsFunc(earlier, func(e model.Target) bool { return e.Name == t.Name }) {
 			g.fail(t.at+".name", "duplicate", "name", t.Name)
@@ -68,7 +70,8 @@ func (g *generator) targets() (targets []pipeline.Target) {
 			g.fail(t.at+".otherwise", "otherwise")
 		}
 		writer := g.queuedWriter(t)
-		o := pipeline.Target{Name: t.Name, Destination: g.destination(spec), Conditional: t.When != nil, Otherwise: t.Otherwise}
+		o := pipeline.Target{Name: t.Name, Destination: g.destination(spec), Otherwise: t.Otherwise, Replies: t.IsReply()}
+		o.Conditional = t.When != nil && !t.IsReply() // an attempt may give another reply than the one before
 		o.Map = g.inParts(t, g.mapFunction(t))
 		o.Writer = writer()
 		g.checkResponseSettings(t)
@@ -93,11 +96,11 @@ func (g *generator) writer(t *target) (writer deferred[pipeline.Writer]) {
 		t.each = loop{list: list, required: !t.AllowEmpty}
 	}
 	t.context = columns.Context{Zone: g.timeZone(t.at+".zone", t.Zone), Output: columns.JSON}
-	if t.Publish == nil || t.Publish.Broker != "topic" {
+	if !t.IsReply() && (t.Publish == nil || t.Publish.Broker != "topic") {
 		g.require(t.at+".connection", t.Connection)
 	}
 	switch {
-	case !g.oneOf(t.at, "sql, http, soap, file, mail, publish, hl7", t.SQL != nil, t.HTTP != nil, t.SOAP != nil, t.File != nil, t.Mail != nil, t.Publish != nil, t.HL7 != nil):
+	case !g.oneOf(t.at, "sql, http, soap, file, mail, publish, hl7, reply", t.SQL != nil, t.HTTP != nil, t.SOAP != nil, t.File != nil, t.Mail != nil, t.Publish != nil, t.HL7 != nil, t.IsReply()):
 		t.Target = model.Target{Name: t.Name}
 	case t.SQL != nil:
 		writer = g.tableWriter(t)
@@ -111,6 +114,8 @@ func (g *generator) writer(t *target) (writer deferred[pipeline.Writer]) {
 		writer = g.mailWriter(t)
 	case t.HL7 != nil:
 		writer = g.hl7Writer(t)
+	case t.IsReply():
+		writer = g.replyWriter(t)
 	default:
 		writer = g.brokerWriter(t)
 	}
@@ -144,7 +149,7 @@ func (g *generator) mapFunction(t *target) pipeline.Func[[]any] {
 	if selects != nil {
 		code = expr.If(*selects, code, expr.None)
 	}
-	return expr.Func[[]any](code)
+	return expr.Func[[]any](g.unlessReplied(t, code))
 }
 
 // results returns the list of results of a record that the target's condition has selected.

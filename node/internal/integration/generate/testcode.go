@@ -68,7 +68,7 @@ func (g *generator) addTest(name string, statements ...string) {
 func (g *generator) addTests(i int, t *target) {
 	results := func(record string) string { return fmt.Sprintf("results(%d, %s)", i, record) }
 	switch {
-	case g.errors > 0 || !g.writesTests:
+	case g.errors > 0 || !g.writesTests || t.IsReply():
 		return
 	case t.patch != nil:
 		g.addHL7Tests(i, t)

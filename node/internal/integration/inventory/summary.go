@@ -3,6 +3,7 @@ package inventory
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"signalbox.internal/node/api/base"
@@ -148,6 +149,8 @@ func targetOf(t model.Target) integrationapi.Endpoint {
 		e.Type = "mail"
 	case t.HL7 != nil:
 		e.Type = "hl7"
+	case t.IsReply():
+		e.Type, e.Detail = "reply", strconv.Itoa(t.Reply.StatusOrDefault())
 	case t.Publish != nil:
 		e.Type, e.Detail = t.Publish.Broker, t.Publish.Topic
 	}

@@ -10,6 +10,7 @@ const (
 type Model struct {
 	Version int      `json:"version"`
 	Name    string   `json:"name"`
+	Doc     string   `json:"doc,omitempty"`     // what it does, for the OpenAPI document and for MCP clients
 	Service string   `json:"service,omitempty"` // default: NAME.run
 	Source  Source   `json:"source"`
 	Steps   []Step   `json:"steps,omitempty"`
@@ -68,6 +69,7 @@ type SourceField struct {
 	Type     string `json:"type,omitempty"`     // as in [Field]
 	Optional bool   `json:"optional,omitempty"` // a record may lack it
 	Read     string `json:"read,omitempty"`     // as in [Value], for each use of the field
+	Doc      string `json:"doc,omitempty"`      // what it means, as in [Model]
 }
 
 // Query is a SQL query with named parameters.

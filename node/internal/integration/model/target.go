@@ -1,9 +1,9 @@
 package model
 
-// Target has one of SQL, HTTP, SOAP, File, Mail, Publish and HL7.
+// Target has one of SQL, HTTP, SOAP, File, Mail, Publish, HL7 and Reply.
 type Target struct {
 	Name       string     `json:"name"`                  // unique in the integration
-	Connection string     `json:"connection,omitempty"`  // empty for a topic
+	Connection string     `json:"connection,omitempty"`  // empty for a topic or a reply
 	When       *Condition `json:"when,omitempty"`        // applies to each result
 	Otherwise  bool       `json:"otherwise,omitempty"`   // receives the records that no earlier target with When received
 	Each       string     `json:"each,omitempty"`        // path of the list whose elements each produce a result
@@ -17,6 +17,7 @@ type Target struct {
 	Mail    *Mail    `json:"mail,omitempty"`
 	Publish *Publish `json:"publish,omitempty"`
 	HL7     *HL7     `json:"hl7,omitempty"`
+	Reply   *Reply   `json:"reply,omitempty"`
 
 	// Queue stores the results in a queue of the target's own, which delivers them in order. If it is absent, the target
 	// has none, and the editor may propose one.

@@ -69,6 +69,7 @@ func (d *Deployer) check(ctx context.Context, snap *odb.Snapshot, src Source, ou
 		return nil
 	}
 	runnable.Hash, runnable.Files, runnable.Direct = out.Hash, g.Over(src.storedFiles()), g.Direct
+	runnable.APIs = g.APIs
 	checked, err := d.modules.engines[src.Engine()].Check(ctx, runnable)
 	if build, ok := errors.AsType[*engine.BuildError](err); ok {
 		out.Errors, out.Services, out.Warnings = build.Messages, checked.Services, checked.Warnings

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/runtime/engine"
+	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
 )
 
@@ -13,9 +14,10 @@ type Generator func(files map[string][]byte) Generated
 
 // Generated is code that a package runs instead of its own. It is never stored.
 type Generated struct {
-	Files    map[string][]byte      // replace those of the package; nil if it runs its own code
-	Direct   []engine.DirectService // set if those files need no script
-	Errors   []engine.Message       // reject a new version; a stored one runs its own code, if it has any
+	Files    map[string][]byte       // replace those of the package; nil if it runs its own code
+	Direct   []engine.DirectService  // set if those files need no script
+	APIs     map[string]*service.API // by the name of the service
+	Errors   []engine.Message        // reject a new version; a stored one runs its own code, if it has any
 	Warnings []engine.Message
 	Ordered  string // the service that needs its messages in order, if any; also set if the package runs its own code
 	// Differences warns about definitions that are not as the package describes them. It may be nil.

@@ -109,7 +109,7 @@ func (m *modules) build(ctx context.Context, src Source, hash string) (_ *servic
 	if err != nil {
 		return nil, false, err
 	}
-	module, err := m.engines[src.Engine()].Load(ctx, engine.Source{Name: src.Name, Hash: hash, Files: g.Over(src.storedFiles()), Settings: raw, Stored: src.stored, Quiet: src.quiet, Direct: g.Direct})
+	module, err := m.engines[src.Engine()].Load(ctx, engine.Source{Name: src.Name, Hash: hash, Files: g.Over(src.storedFiles()), Settings: raw, Stored: src.stored, Quiet: src.quiet, Direct: g.Direct, APIs: g.APIs})
 	if err != nil {
 		return nil, false, err
 	}

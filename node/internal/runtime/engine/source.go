@@ -40,6 +40,8 @@ type Source struct {
 	Stored   bool              // it was accepted before, so files that are not UTF-8 are tolerated
 	Quiet    bool              // its warnings and the output of its top-level code are not logged
 	Direct   []DirectService   // if set, they are served instead of the files, whose tests still run as scripts
+
+	APIs map[string]*service.API // by the name of the service; see [service.Spec.API]
 }
 
 // Names returns the sorted names of the files for which keep is true.

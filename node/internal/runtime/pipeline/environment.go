@@ -32,6 +32,9 @@ func EnvironmentOf(ctx context.Context, c *service.Call) Environment {
 			return c.Host(handoff.With(ctx, batch), op, args)
 		}
 	}
+	if c.RepeatID == "" || c.Agent().Caller != "" { // an agent can still ask for the result of a resend
+		env.Respond = func(reply service.Reply) { c.Reply = reply }
+	}
 	if c.Message != nil {
 		env.Message = value.AsObject(value.From(c.Message))
 	}

@@ -226,6 +226,8 @@ type Target struct {
 	Map         Func[[]any]
 	Conditional bool // Map has a condition, so that its records do not reach a later Otherwise target
 	Otherwise   bool
+	// Replies means that the writer prepares [Call.Reply]. Such targets are the last ones, and a record has one result for all.
+	Replies bool
 	// MapsUnchanged means that Map needs no step after changed, so that a mirror can compare the rows of unchanged records.
 	MapsUnchanged bool
 	Writer        Writer

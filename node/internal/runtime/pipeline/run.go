@@ -35,6 +35,8 @@ type Environment struct {
 	IsFile   bool          // a file channel has called
 	Message  *value.Object // as a script's ctx.message; nil unless a channel has taken a message from a connection
 	HTTP     *value.Object // with params and query, as a script's ctx.http; nil unless an HTTP channel has called
+
+	Respond func(service.Reply) // sets the response of the call; nil if no caller waits for one
 }
 
 // Call is what all parts of one attempt share.
@@ -43,6 +45,8 @@ type Call struct {
 	Confidential bool // errors must not quote data
 	Durable      bool // see [store.Begun.Durable]
 
+	// Reply is sent if the run succeeds.
+	Reply *service.Reply
 	// Omissions lists what a delivery of the whole run has omitted. That fails the run after all targets have their data.
 	Omissions []*reject.Error
 	// Doubts are the source's uncertain signs that records are missing. A mirror then asks before it removes rows.

@@ -71,7 +71,7 @@ const (
 // observed twice and in any order.
 func (idx *failureIndex) observe(r *record, localTag string) {
 	s := &r.summary
-	if s.Transport == TransportWorkflow {
+	if s.Transport == TransportWorkflow || s.OnlyReplies {
 		return
 	}
 	shared := s.messageKey()

@@ -160,7 +160,8 @@ func (h *history) setLifecycle(m *messageapi.Message) {
 	case subject.Retrying:
 		m.State = messageapi.MessageRetrying
 	case subject.Outcome == outcomes[outcomeRefused] && RepliesToSender(m.Transport) && subject.DeadLetterKey == "",
-		m.Identity == m.ID && isSendersToRetry(m.Transport, m.Service, m.Status):
+		m.Identity == m.ID && isSendersToRetry(m.Transport, m.Service, m.Status),
+		m.State == messageapi.MessageRefused: // see [summary.OnlyReplies]
 		m.State = messageapi.MessageRefused
 	case m.Resent != "" && m.Identity == m.ID:
 		m.State = "" // a resend by an earlier release: the original has the state

@@ -88,6 +88,7 @@ type summary struct {
 	Retrying      bool   `json:"rt,omitempty"` // its source will deliver it again
 	DeadLetterKey string `json:"dl,omitempty"`
 	Context       string `json:"cx,omitempty"` // the encrypted callContext
+	OnlyReplies   bool   `json:"or,omitempty"` // see [service.Call.OnlyReplies]
 	ContextLost   bool   `json:"cl,omitempty"` // the call had a context that could not be stored
 
 	Keys        string `json:"k,omitempty"`  // the business keys, encrypted by a [keySecret]
@@ -122,7 +123,10 @@ type storedSpan struct {
 
 // outcomeOf classifies an exchange. A client error (4xx) is a rejection, not a failure.
 func outcomeOf(e *trace.Exchange) int {
+	call, _ := e.Call.(*service.Call)
 	switch status := cmp.Or(e.Fault.Status, e.Status); {
+	case call != nil && call.Reply.Expected && e.Fault.Code == "":
+		return outcomeDone
 	case e.Fault.Code == todoapi.CodeHeldBack && e.Resent == "" && RepliesToSender(e.Transport): // its sender cannot decide that
 		return outcomeFailed
 	case status >= http.StatusBadRequest && status < http.StatusInternalServerError:
@@ -146,6 +150,7 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 	}
 	call, ok := e.Call.(*service.Call)
 	r.summary.Rejection = call.Rejection().Map(truncate)
+	r.summary.OnlyReplies = ok && call.OnlyReplies
 	if ok && call.Job != nil && e.Identity == "" {
 		r.summary.Identity = jobRunKeyPrefix + call.Job.Run
 	}
@@ -243,6 +248,9 @@ func (r *record) toAPI(node, tag string) messageapi.Message {
 	}
 	if s.Retrying {
 		m.State = messageapi.MessageRetrying
+	}
+	if s.OnlyReplies && r.outcome != outcomeDone {
+		m.State = messageapi.MessageRefused
 	}
 	return m
 }

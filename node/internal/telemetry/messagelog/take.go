@@ -51,6 +51,9 @@ func (r *record) captureContent(e *trace.Exchange, rule *rule) {
 	if r.forwarded || r.batch {
 		input, output = false, false
 	}
+	if r.summary.OnlyReplies && !output { // the input would serve only a resend
+		input = false
+	}
 	wasRead := e.Service != "" || e.InputType != ""
 	if e.Transport == connector.TransportLateAck {
 		wasRead = e.Input != nil

@@ -147,12 +147,19 @@ func (x *exchange) serviceProblem(ctx context.Context, err error) *problem.Doc {
 		}
 		return p
 	}
-	if untold[e.Code] || e.Code == "" || p.Status >= http.StatusInternalServerError && ofLibrary(e.Code) {
+	isInternal := p.Status >= http.StatusInternalServerError && (ofLibrary(e.Code) || x.hasAPI())
+	if untold[e.Code] || e.Code == "" || isInternal {
 		p.Detail = hidden
 		return p
 	}
 	p.Detail, p.Details = e.Message, e.Details
 	return p
+}
+
+// hasAPI reports whether the service builds its own replies. No failure is then meant for the client.
+func (x *exchange) hasAPI() bool {
+	info, _ := x.m.services.Get(x.call.Service)
+	return info.API != nil
 }
 
 // ofLibrary reports whether a code is one of the built-in library's: a service that

@@ -68,6 +68,12 @@ func (s *Server) call(ctx context.Context, r *Request, t *Tool, arguments []byte
 	if err != nil {
 		return rejection(http.StatusBadRequest, service.CodeInvalid, "%v", err)
 	}
+	if faults := t.checkArguments(arguments); faults != "" {
+		return rejection(http.StatusBadRequest, service.CodeInvalid, "%s", faults)
+	}
+	if t.api != nil {
+		moveParameters(c, t.api)
+	}
 	if readOnly {
 		output, err := s.cfg.Invoker.Invoke(ctx, c)
 		return outcomeOf(c, t, output, err)
@@ -100,10 +106,7 @@ func (t *Tool) split(arguments []byte) (input []byte, requestID string, err erro
 		case t.wrapsInput:
 			err = errors.New(strconv.Quote(name[:min(len(name), maxRequestID)]) + " is not an argument of this tool; its data belongs in " + inputName)
 		default:
-			if len(rest) > 1 {
-				rest = append(rest, ',')
-			}
-			rest = append(append(ordered.AppendText(rest, name), ':'), value...)
+			rest = appendMember(rest, name, value)
 		}
 	})
 	input = append(rest, '}') //nolint:gocritic // rest is not used again

@@ -80,6 +80,9 @@ func (s *Server) newCatalog() *catalog {
 		if t.OutputSchema != nil {
 			t.output, _ = service.NewValidator(t.OutputSchema) // the deployment has checked the schema
 		}
+		if t.api != nil {
+			t.input, _ = service.NewValidator(t.InputSchema) // the compiler has generated it
+		}
 	}
 	c.handler = sync.OnceValue(func() http.Handler { return newHandler(tools, s.cfg.Version) })
 	return c

@@ -63,6 +63,9 @@ func outcomeOf(c *service.Call, t *Tool, output []byte, err error) outcome {
 		e := service.AsError(err)
 		return outcome{err: e, text: explain(c, t, e)}
 	}
+	if isEmptySuccess(&c.Reply) {
+		return outcome{output: t.emptyResult()}
+	}
 	if c.Reply.Raw != nil {
 		output = replyValue(&c.Reply)
 	}

@@ -36,6 +36,8 @@ type Tool struct {
 	validatesInput bool // the service can reject its input after it has begun
 
 	output *service.Validator // of OutputSchema; only a server sets it
+	input  *service.Validator // of InputSchema, for a service with an API; likewise
+	api    *service.API
 }
 
 // Annotations tell a client whether it should ask its user before a call.
@@ -72,7 +74,7 @@ const workflowNote = "This tool starts a run and returns its ID. The run may wai
 
 func describe(listed odb.MCPTool, spec service.Spec) (Tool, error) {
 	t := Tool{
-		Name: listed.Name(), Description: spec.Doc, Service: listed.Service, Workflow: spec.Workflow != nil,
+		Name: listed.Name(), Description: spec.Doc, Service: listed.Service, Workflow: spec.Workflow != nil, api: spec.API,
 		Annotations: Annotations{ReadOnly: listed.ReadOnly, Idempotent: true},
 	}
 	switch {
@@ -80,6 +82,10 @@ func describe(listed odb.MCPTool, spec service.Spec) (Tool, error) {
 		return t, errors.New("it is a workflow, and starting a run is a write; remove read_only")
 	case spec.Unparsed:
 		return t, errors.New("it parses HTTP requests itself; call it from a service that has an input type")
+	case t.api != nil && t.api.Arguments == nil:
+		return t, errors.New("arguments cannot stand for its input; set the format of its source to json, xml or form")
+	case t.api != nil:
+		spec.Input, spec.Output = t.api.Arguments, t.api.Result
 	}
 	var err error
 	if t.InputSchema, t.wrapsInput, err = argumentsSchema(spec.Input, !listed.ReadOnly); err != nil {

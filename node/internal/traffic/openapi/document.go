@@ -228,6 +228,11 @@ func (g *generator) operation(r route, path odb.Pattern) object {
 	if limit := r.S.RateLimit; limit.Requests > 0 {
 		op["x-rate-limit"] = object{"requests": limit.Requests, "per": limit.Per.String(), "burst": cmp.Or(limit.Burst, limit.Requests), "by": limit.By}
 	}
+	if spec.API != nil && !r.S.Async {
+		g.addRequest(op, r, path, g.schemas.add(r.S.Service, roleInput, spec.API.Body))
+		g.describeAPI(op, r, spec.API)
+		return op
+	}
 	g.addRequest(op, r, path, g.schemas.add(r.S.Service, roleInput, spec.Input))
 	var out object
 	if !r.S.Async {

@@ -6,7 +6,6 @@ import (
 	"strconv"
 	"strings"
 
-	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/odb"
 )
 
@@ -49,7 +48,7 @@ func problemResponses() object {
 		if name == "RateLimited" || name == "ServerError" {
 			headers["Retry-After"] = object{"description": "Seconds to wait before retrying.", "required": name == "RateLimited", "schema": object{"type": "integer"}}
 		}
-		all[name] = object{"description": description, "headers": headers, "content": object{problem.ContentType: mediaTypeObject(object{"$ref": schemaPrefix + "Problem"})}}
+		all[name] = object{"description": description, "headers": headers, "content": problemContent()}
 	}
 	return all
 }

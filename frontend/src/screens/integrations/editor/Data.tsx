@@ -18,6 +18,7 @@ import { writesHl7 } from './hl7fields'
 import { Hl7Preview, isHl7Result } from './Hl7Preview'
 import { MailPreview, type TableMail } from './MailPreview'
 import type { Entry } from './parts'
+import { SampleParameters } from './Reply'
 import { SampleInput, SampleMail } from './Sample'
 import { asksForEmpty } from './tableMode'
 
@@ -38,6 +39,7 @@ export function Data({ entry }: { entry: Entry }) {
       </div>
       {(entry.id === 'source' || !hadData) && <SampleInput />}
       <SampleMail />
+      <SampleParameters />
       {error && <div className="box bad builder-wrap" role="alert"><strong>{t('builder.sample.failed')}</strong> {t('builder.sample.failed.help')}<Original text={withLabels(error)} /></div>}
       {!data && !error && !sample && <Blank icon={Table2} title={t('builder.sample.none')}><p className="quiet">{t(hint)}</p></Blank>}
       {data && <DifferingFields />}

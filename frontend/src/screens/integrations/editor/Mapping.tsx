@@ -10,16 +10,18 @@ import { AddNamed, Check, Choice, Count, IconButton, Text, valueTypes } from './
 import { moved, put } from './draft'
 import { emptyChoices, offersOmitNull, offersOnEmpty, writesRows } from './onEmpty'
 import { escapeName, pathLabel } from './paths'
+import { replyPath } from './replies'
 import { Notation, Value, ValueOptions } from './Value'
 
 export function fieldLabel(target: IntegrationTarget, to: string): string {
-  return pathLabel(target.http ? to.replace(/^json\./, '').replace(/^params\.(.*)/, '{$1}') : to)
+  return pathLabel((target.http ?? target.reply) ? to.replace(/^json\./, '').replace(/^params\.(.*)/, '{$1}') : to)
 }
 
 /** Whether the user, not a table's catalog, decides which fields exist. */
 const isOpenEnded = ({ sql }: IntegrationTarget): boolean => !sql || sql.create === true
 
 function pathFor(target: IntegrationTarget, name: string): string {
+  if (target.reply) return replyPath(name, target.fields?.map((one) => one.to) ?? [])
   if (target.http) return /^(json|query|headers|params)\./.test(name) ? name : `json.${name}`
   return writesRows(target) ? escapeName(name) : name
 }

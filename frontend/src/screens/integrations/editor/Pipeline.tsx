@@ -9,6 +9,7 @@ import { withDefinition } from './Connection'
 import { optionText, useEditing } from './context'
 import { type Draft, freeName, type List, newPart, put } from './draft'
 import { type Entry, icons, newLookups, problemsOf, stepKinds, targetKinds } from './parts'
+import { withLastTargetPlaced } from './replies'
 
 const newSteps: IntegrationStep = { filter: newCondition, compute: {}, lookup: newLookups.table, group: { by: [] }, changed: {} }
 
@@ -24,7 +25,7 @@ export function Pipeline({ entries }: { entries: readonly Entry[] }) {
     const name = freeName(kind === 'lookup' ? 'found' : 'value', (one) => steps.some((step) => step.name === one), '')
     edit((now) => append(now, 'steps', { [kind]: newSteps[kind], ...(['compute', 'lookup'].includes(kind) && { name }) }))
   }
-  const addTarget = (kind: (typeof targetKinds)[number]) => edit((now) => {
+  const withTarget = (now: Draft, kind: (typeof targetKinds)[number]): Draft => {
     const starter = gallery.targets.find((one) => one.id === kind)
     const target = { ...starter?.model.targets[0], name: freeName(starter?.model.targets[0]?.name ?? kind, (one) => targets.some(({ name }) => name === one), '') }
     // A further table is in the same database, so that both share a transaction.
@@ -33,7 +34,8 @@ export function Pipeline({ entries }: { entries: readonly Entry[] }) {
     const needed = starter?.definitions.find((one) => one.kind === 'outgoing')
     const added = append(now, 'targets', target)
     return needed ? withDefinition(added, existing, ['targets', targets.length, 'connection'], needed) : added
-  })
+  }
+  const addTarget = (kind: (typeof targetKinds)[number]) => edit((now) => withLastTargetPlaced(withTarget(now, kind)))
   const cards = (where: string) => entries.filter((one) => (one.member?.list ?? one.id) === where).map((one) => <Card key={one.id} entry={one} />)
   return (
     <nav className="builder-pipeline" aria-label={t('builder.parts')}>

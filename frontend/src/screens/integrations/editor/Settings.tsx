@@ -10,6 +10,7 @@ import { moved, put } from './draft'
 import { General } from './General'
 import { fieldLabel } from './Mapping'
 import { type Entry, problemsOf, stepKind } from './parts'
+import { ReplySettings } from './Reply'
 import { SourceSettings } from './SourceSettings'
 import { StepSettings } from './StepSettings'
 import { TargetSettings } from './TargetSettings'
@@ -46,7 +47,8 @@ export function Settings({ entry, claimed }: { entry: Entry; claimed: readonly s
       {entry.id === 'source' && <SourceSettings />}
       {entry.id === 'general' && <General />}
       {member && step && <StepSettings at={['steps', member.index]} step={step} />}
-      {member && target && <TargetSettings index={member.index} target={target} part={member.part} />}
+      {member && target?.reply && <ReplySettings index={member.index} target={target} />}
+      {member && target && !target.reply && <TargetSettings index={member.index} target={target} part={member.part} />}
     </section>
   )
 }

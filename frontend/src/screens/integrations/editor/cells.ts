@@ -22,7 +22,7 @@ export const examplesOf = (record: unknown, parent = ''): [string, unknown][] =>
   cellsOf(record, parent).flatMap(([name, value]) => (Array.isArray(value) ? examplesOf(value[0], `${name}[]`) : [[name, value]]))
 
 /** The member of a target's input that holds mapped fields. */
-const wrapperOf = ({ http, publish, sql }: IntegrationTarget): string | undefined => (http || publish ? 'json' : sql?.mode === 'replace' ? 'key' : undefined)
+const wrapperOf = ({ http, publish, reply, sql }: IntegrationTarget): string | undefined => (http || publish || reply ? 'json' : sql?.mode === 'replace' ? 'key' : undefined)
 
 /** Replaces the wrapper of a target's input with its fields. The other members get labels. */
 export function unwrapped(target: IntegrationTarget, record: unknown): unknown {

@@ -12,5 +12,5 @@ export const offersOmitNull = (target: IntegrationTarget, field: IntegrationFiel
   !writesRows(target) && (field.retain === true || (!field.required && (field.on_empty ?? 'omit') === 'omit' && emptyChoices(target, field).includes('null')))
 
 /** The default comes first. The parameters and headers of a request have no null. */
-export const emptyChoices = ({ http }: IntegrationTarget, { to }: IntegrationField): string[] =>
-  (http && !to.startsWith('json') ? ['omit', 'text'] : ['omit', 'null', 'text'])
+export const emptyChoices = ({ http, reply }: IntegrationTarget, { to }: IntegrationField): string[] =>
+  ((http && !to.startsWith('json')) || (reply && /^(headers|text)/.test(to)) ? ['omit', 'text'] : ['omit', 'null', 'text'])

@@ -1,6 +1,6 @@
 // The kinds of sources, steps and targets, and their titles in the editor.
 import {
-  Cable, Calculator, Clock, CodeXml, Database, FileOutput, FolderInput, Funnel, Gauge, GitCompareArrows, Globe, HeartPulse, Inbox, Layers, type LucideIcon, Mail, Radio, Search, Send, Settings,
+  Cable, Calculator, Clock, CodeXml, Database, FileOutput, FolderInput, Funnel, Gauge, GitCompareArrows, Globe, HeartPulse, Inbox, Layers, type LucideIcon, Mail, Radio, Reply, Search, Send, Settings,
 } from 'lucide-react'
 import type { IntegrationCondition, IntegrationLookup, IntegrationPreviewStage, IntegrationProblem, IntegrationSource, IntegrationStep, IntegrationTarget } from '../../../api/types'
 import { t } from '../../../text'
@@ -9,7 +9,7 @@ import type { Draft, List, Part } from './draft'
 import { pathLabel } from './paths'
 
 export const stepKinds = ['filter', 'compute', 'lookup', 'group', 'changed'] as const
-export const targetKinds = ['sql', 'http', 'soap', 'file', 'mail', 'publish', 'hl7'] as const
+export const targetKinds = ['sql', 'http', 'soap', 'file', 'mail', 'publish', 'hl7', 'reply'] as const
 
 export const newLookups: Record<'table' | 'query' | 'request' | 'file', IntegrationLookup> = {
   table: { table: { connection: '', driver: '', table: '', match: {} } }, query: { query: { connection: '', sql: '' } }, request: { request: { connection: '' } },
@@ -25,7 +25,7 @@ export function sourceKind({ channel, query, request }: IntegrationSource): stri
   return query ? 'query' : request ? 'request' : 'schedule'
 }
 
-export const icons = { filter: Funnel, compute: Calculator, lookup: Search, group: Layers, changed: GitCompareArrows, sql: Database, http: Send, soap: CodeXml, file: FileOutput, mail: Mail, publish: Inbox, hl7: HeartPulse }
+export const icons = { filter: Funnel, compute: Calculator, lookup: Search, group: Layers, changed: GitCompareArrows, sql: Database, http: Send, soap: CodeXml, file: FileOutput, mail: Mail, publish: Inbox, hl7: HeartPulse, reply: Reply }
 
 const sourceIcons: Record<string, LucideIcon> = {
   file: FolderInput, http: Globe, query: Database, request: Globe, schedule: Clock, topic: Inbox, amqp: Inbox, kafka: Inbox, mqtt: Radio, imap: Mail, tcp: HeartPulse, sql: Database, modbus: Gauge, opcua: Gauge,
@@ -53,8 +53,9 @@ function conditionText({ all, any, field, is = '', value, values, other, express
 
 const stepDetail = ({ filter, group, changed, name }: IntegrationStep) => (filter ? conditionText(filter) : (group?.by ?? changed?.key)?.map(pathLabel).join(', ') ?? (name && `$${name}`))
 
-function targetDetail({ when, otherwise, sql, http, soap, file, mail, publish, connection }: IntegrationTarget): string | undefined {
+function targetDetail({ when, otherwise, sql, http, soap, file, mail, publish, reply, connection }: IntegrationTarget): string | undefined {
   const route = when ? conditionText(when) : otherwise ? optionText('routing', 'otherwise') : undefined
+  if (reply) return [reply.status ?? 200, route].filter(Boolean).join(': ')
   return [route, sql?.table, http?.path, soap?.operation, file && connection, mail?.to?.[0], publish?.topic, connection].find(Boolean)
 }
 

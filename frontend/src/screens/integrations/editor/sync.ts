@@ -8,6 +8,7 @@ import { withDefaults } from './defaults'
 import { type Draft, getDraft, type Part, put, setDraft } from './draft'
 import { isDownload } from './files'
 import { renamedAfterGroup } from './firstValue'
+import { hasOnlyParameters } from './replies'
 
 interface Bodies {
   analyze: IntegrationAnalyzeRequest
@@ -96,7 +97,7 @@ async function analyze(request: Request, draft: Draft): Promise<Draft> {
   // The records of a download depend on how it is read.
   const readsAgain = newSample || isDownload(model.source)
   const sample = readsAgain ? draft.sample : sampleOf(draft)
-  if (!sample || (!newSample && draft.reading === readingOf(model))) return draft
+  if (!sample || hasOnlyParameters(sample) || (!newSample && draft.reading === readingOf(model))) return draft
   // Until the user has mapped something, a new sample replaces the previous one instead of being compared with it.
   const startsOver = newSample && !draft.opened && model.targets.every((target, i) => isProposed(target, draft.targets[i]))
   const body = { model: startsOver ? put(model, ['source', 'fields'], undefined) : model, sample, detect: newSample }

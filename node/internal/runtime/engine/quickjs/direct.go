@@ -15,7 +15,7 @@ const valueSize = 16
 func (e *Engine) buildDirect(src Source) (*module, error) {
 	m := &module{engine: e, name: src.Name, hash: src.Hash, direct: map[string]engine.DirectService{}}
 	for _, s := range src.Direct {
-		spec, place := service.Spec{Name: s.Name, Doc: s.Doc, Floats: true}, Message{File: s.File, Line: 1, Column: 1}
+		spec, place := service.Spec{Name: s.Name, Doc: s.Doc, Floats: true, API: src.APIs[s.Name]}, Message{File: s.File, Line: 1, Column: 1}
 		if problems := engine.CompleteSpec(&spec, s.Timeout); len(problems) > 0 {
 			place.Text = problems[0]
 			return nil, engine.NewBuildError(m.name, place)

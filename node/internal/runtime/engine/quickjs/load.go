@@ -69,7 +69,7 @@ func (e *Engine) build(ctx context.Context, src Source) (*module, error) {
 		return nil, err
 	}
 	m.program = program{sdk: serviceSDK.code, code: code, hasModel: src.Files[engine.ModelModule] != nil}
-	m.services, err = m.declare(declared)
+	m.services, err = m.declare(declared, src.APIs)
 	if err != nil {
 		return nil, err
 	}
@@ -195,7 +195,7 @@ func (e *Engine) loadError(ctx, loadCtx context.Context, m *module, err error) e
 }
 
 // declare makes services of what the script says, or lists every fault in it.
-func (m *module) declare(d declarations) ([]service.Service, error) {
+func (m *module) declare(d declarations, apis map[string]*service.API) ([]service.Service, error) {
 	var messages []Message
 	fault := func(stack, text string) {
 		msg, _ := m.mapper.first(stack)
@@ -207,7 +207,7 @@ func (m *module) declare(d declarations) ([]service.Service, error) {
 	}
 	var services []service.Service
 	for _, s := range d.Services {
-		spec := service.Spec{Name: s.Name, Doc: s.Doc, Input: s.Input, Output: s.Output, Floats: true, Workflow: s.Workflow}
+		spec := service.Spec{Name: s.Name, Doc: s.Doc, Input: s.Input, Output: s.Output, Floats: true, Workflow: s.Workflow, API: apis[s.Name]}
 		for _, text := range engine.CompleteSpec(&spec, s.Timeout) {
 			fault(s.Stack, text)
 		}

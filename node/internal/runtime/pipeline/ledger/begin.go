@@ -30,6 +30,7 @@ type attempt struct {
 	file      string
 	formerKey string            // see [Ledger.findFormerHeader]
 	direct    bool              // no source or scheduler will repeat the call
+	onlyReads bool              // its progress is neither read nor stored
 	claim     *deadletter.Claim // of the rejected record that is its input, if any
 
 	earlier   map[string][]uint64 // the sorted marks of earlier attempts, by scope
@@ -87,6 +88,8 @@ func unavailable(err error) error {
 func (l *Ledger) begin(ctx context.Context, c *service.Call, in store.Start) (out store.Begun, err error) {
 	a := l.newAttempt(ctx, c, in.Name)
 	a.remembers = in.Remembers
+	c.OnlyReplies = a.direct && in.Effects != store.Delivers
+	a.onlyReads = a.direct && (in.Effects == store.OnlyReads || c.Agent().ReadOnly)
 	if err := l.admit(ctx, a, in.Overwrites); err != nil {
 		return out, err
 	}
@@ -112,7 +115,9 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, in store.Start) (ou
 	if err := l.placeInput(ctx, a, &out); err != nil {
 		return out, unavailable(err)
 	}
-	outcomes.Of(c).BeginRun(l.mailRun(a))
+	if !a.onlyReads {
+		outcomes.Of(c).BeginRun(l.mailRun(a))
+	}
 	if a.claim != nil {
 		if out.Resend, err = resendOf(ctx, a.claim); err != nil {
 			return out, unavailable(err)
@@ -131,7 +136,9 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, in store.Start) (ou
 	l.mu.Lock()
 	l.running[c] = a
 	l.mu.Unlock()
-	c.AtEnd(outcomes.Protect(ctx, c))
+	if !a.onlyReads {
+		c.AtEnd(outcomes.Protect(ctx, c))
+	}
 	c.AtEnd(func() { l.release(ctx, a) })
 	if err := l.resumeIntent(ctx, a, &out); err != nil {
 		return out, err
@@ -145,6 +152,9 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, in store.Start) (ou
 
 // admit waits until no other call processes the attempt's input, and until it may write.
 func (l *Ledger) admit(ctx context.Context, a *attempt, overwrites bool) error {
+	if a.onlyReads {
+		return nil
+	}
 	if err := l.joinRequest(ctx, a); err != nil {
 		return err
 	}
@@ -233,6 +243,9 @@ func (l *Ledger) saveEarlierAttempt(ctx context.Context, a *attempt) (unsaved *p
 
 // resume continues the run of earlier attempts, if there is one.
 func (l *Ledger) resume(ctx context.Context, a *attempt) error {
+	if a.onlyReads {
+		return nil
+	}
 	unsaved, err := l.saveEarlierAttempt(ctx, a)
 	var h header
 	// Only the balancer's retry on another node can have stored a header under the ID of a new request.
@@ -308,7 +321,7 @@ func (l *Ledger) release(ctx context.Context, a *attempt) {
 	default:
 		l.publish(a, integrationapi.RunFailed, "the call ended before the run; signalbox trace "+a.origin.CID+" shows why")
 	}
-	a.dirty = a.dirty || !a.ended
+	a.dirty = (a.dirty || !a.ended) && !a.onlyReads
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	delete(l.running, a.call)

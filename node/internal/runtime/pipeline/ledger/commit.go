@@ -66,7 +66,7 @@ func (l *Ledger) commit(ctx context.Context, a *attempt, in store.Commit) error 
 	if err := l.updateIntent(a, in.Intent); err != nil {
 		return err
 	}
-	if in.Targets != nil {
+	if in.Targets != nil && !a.onlyReads {
 		targets, err := encodeTargets(in.Targets)
 		if err != nil {
 			return err

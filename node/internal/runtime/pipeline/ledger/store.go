@@ -73,10 +73,10 @@ func (s *callStore) onMemory(work func(context.Context, *attempt) error) error {
 	})
 }
 
-// Begin implements [store.Progress]. It rejects a read-only call.
+// Begin implements [store.Progress]. It rejects a read-only call, unless the integration only replies.
 func (s *callStore) Begin(start store.Start) (out store.Begun, err error) {
 	err = s.run(func() (err error) {
-		if s.call.Agent().ReadOnly {
+		if s.call.Agent().ReadOnly && start.Effects == store.Delivers {
 			return service.ReadOnlyError("the integration " + start.Name)
 		}
 		if s.ledger.attemptOf(s.call) != nil || start.Name == "" {

@@ -170,6 +170,9 @@ func (d *delivery) restoreResults(o *outlet, items []*pipeline.Item) error {
 // needsResultIDs is false where writing a key again is harmless. A job's input is never corrected, so an equal row of
 // another record is new.
 func (d *delivery) needsResultIDs(o *outlet) bool {
+	if o.Replies {
+		return false
+	}
 	return d.resend != nil || o.Writer.Table == nil || o.keyOf == nil && !d.run.IsJob
 }
 

@@ -54,6 +54,7 @@ type mapper struct {
 	meta      *pipeline.Meta
 	file      string
 	hasTotals bool // in the current batch
+	completed int  // the records or groups so far, if the integration replies
 }
 
 // newMapper starts the steps. log is nil unless the attempt stores its progress.
@@ -227,6 +228,9 @@ func (m *mapper) process(items []*pipeline.Item) (done []*pipeline.Item, err err
 func (m *mapper) resume(items []*pipeline.Item) error { return m.complete(items, m.changedAt+1) }
 
 func (m *mapper) complete(active []*pipeline.Item, from int) (err error) {
+	if m.in.AnyTarget(isReply) {
+		m.rejectFurther(active)
+	}
 	for i := from; i < len(m.transforms); i++ {
 		if i == m.changedAt {
 			active, err = m.selectChanged(active)

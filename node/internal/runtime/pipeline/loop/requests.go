@@ -12,6 +12,9 @@ import (
 
 // sendRecords delivers a batch to a target that takes one result at a time.
 func (d *delivery) sendRecords(items []*pipeline.Item, o *outlet) error {
+	if o.Replies {
+		return d.prepareReply(items, o)
+	}
 	if o.Response != nil {
 		if err := d.late.load(o, items); err != nil {
 			return err

@@ -17,7 +17,7 @@ import (
 
 // The codes of the errors with which a rejection fails a call.
 const (
-	CodeInvalidRecord    = "invalid_record"
+	CodeInvalidRecord    = service.CodeInvalidRecord
 	CodeHeldBack         = "held_back"
 	CodeReceiverRejected = "receiver_rejected"
 )
@@ -27,15 +27,25 @@ const (
 func Run(env pipeline.Environment, in *pipeline.Integration, input any) (any, error) {
 	remembers := in.ChangedAt() >= 0
 	overwrites := remembers || in.AnyTarget((*pipeline.Target).HasKey)
-	begun, err := env.Store.Begin(store.Start{Name: in.Name, KeyPaths: in.KeyPaths, Overwrites: overwrites, Remembers: remembers})
+	begun, err := env.Store.Begin(store.Start{Name: in.Name, KeyPaths: in.KeyPaths, Overwrites: overwrites, Remembers: remembers, Effects: effectsOf(in)})
 	if err != nil {
 		return nil, err
+	}
+	replies := in.AnyTarget(isReply)
+	if replies {
+		input = requestOf(input)
 	}
 	run := newRun(env, in, input, &begun)
 	defer run.Release()
 	result, err := execute(run, in, input, &begun)
 	if e := reject.As(err); e != nil {
 		return nil, failureOfCall(run, e)
+	}
+	switch {
+	case replies && err != nil:
+		return nil, asServerError(err)
+	case replies && !run.Preview && !run.Rehearsal:
+		respond(run)
 	}
 	return result, err
 }

@@ -49,7 +49,7 @@ func (l *linker) importTarget(v any) pipeline.Target {
 	t := pipeline.Target{
 		Name: value.AsString(description.Get("name")), Destination: l.decode[*store.Destination](description.Get("destination")),
 		Map: l.importMap(description.Get("map")), Writer: l.importWriter(value.AsObject(description.Get("writer"))),
-		Conditional: isSet("conditional"), Otherwise: isSet("otherwise"), MapsUnchanged: isSet("mapsUnchanged"),
+		Conditional: isSet("conditional"), Otherwise: isSet("otherwise"), MapsUnchanged: isSet("mapsUnchanged"), Replies: isSet("replies"),
 		ChangedKey: each(description.Get("changedKey"), value.AsInt),
 	}
 	if t.Map == nil {
@@ -88,7 +88,7 @@ func (l *linker) exportTarget(t *pipeline.Target) any {
 	return object(
 		"name", t.Name, "destination", unlessZero(t.Destination), "map", l.exportFunc(t.Map), "writer", l.exportWriter(t.Writer),
 		"conditional", unlessZero(t.Conditional), "otherwise", unlessZero(t.Otherwise), "mapsUnchanged", unlessZero(t.MapsUnchanged),
-		"changedKey", unlessNil(t.ChangedKey), "sourceKeys", sourceKeys, "response", response, "late", late,
+		"changedKey", unlessNil(t.ChangedKey), "sourceKeys", sourceKeys, "response", response, "late", late, "replies", unlessZero(t.Replies),
 	)
 }
 

@@ -44,7 +44,18 @@ type Start struct {
 	KeyPaths   map[string]string
 	Overwrites bool
 	Remembers  bool
+	Effects    Effects
 }
+
+// Effects is what a run can change.
+type Effects uint8
+
+// The values of [Effects].
+const (
+	Delivers  Effects = iota
+	Queries           // it only replies, but the query of a lookup may write
+	OnlyReads         // it only replies, so it needs no progress
+)
 
 // The values of [Begun.Outdated].
 const (

@@ -105,7 +105,7 @@ const runWriter = fields({ ...shared, start: returning(during(fields({ add: proc
 const writer: Form = (value, description) => ({ table: tableWriter, run: runWriter }[value.kind as string] ?? requestWriter)(value, description);
 
 const target = fields({
-  name: data, destination: data, map: method, conditional: data, otherwise: data, mapsUnchanged: data, writer, changedKey: data,
+  name: data, destination: data, map: method, conditional: data, otherwise: data, mapsUnchanged: data, writer, changedKey: data, replies: data,
   sourceKeys: fields({ columns: data, remedy: data, read: method }),
   response: fields({ field: data, each: data, selected: method, example: data }),
   late: fields({ after: data, reads: data, early: method }),

@@ -261,6 +261,8 @@ export interface Target {
   map: (record: Data, meta: Meta, ctx: Ctx) => Data[];
   /** Whether `map` has a condition, so that its records do not reach a later `otherwise` target. */
   conditional?: boolean;
+  /** Its writer responds to the caller. Such targets are the last ones. */
+  replies?: boolean;
   otherwise?: boolean;
   /** Whether `map` needs no step after `changed`, so that a mirror can compare the rows of unchanged records. */
   mapsUnchanged?: boolean;

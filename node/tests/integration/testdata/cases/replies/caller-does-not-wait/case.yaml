@@ -1,0 +1,2 @@
+about: An asynchronous channel has responded before the run starts.
+problems: [{at: targets.0.reply, code: reply_source}]
