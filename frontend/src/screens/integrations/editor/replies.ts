@@ -31,4 +31,4 @@ export function parametersOf(model: IntegrationModel): [string, string][] {
 }
 
 /** Whether a sample has only parameters, as that of a GET request does. */
-export const hasOnlyParameters = ({ meta: _, ...content }: IntegrationSample): boolean => Object.keys(content).length === 0
+export const hasOnlyParameters = (sample: IntegrationSample): boolean => Object.keys(sample).every((key) => key === 'meta')
