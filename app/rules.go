@@ -47,6 +47,7 @@ func rules() []rule {
 		{"POST", "/identity-providers/*/test", reads, false},
 		{"POST", "/integration-editor/analyze", reads, false},
 		{"POST", "/integration-editor/describe", reads, false},
+		{"POST", "/integration-editor/pattern", reads, false},
 		{"POST", "/integration-editor/preview", reads, false},
 		{"POST", "/integration-editor/save", destructive, true},
 		{"POST", "/integrations/*/delete", destructive, true},

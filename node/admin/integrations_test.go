@@ -41,6 +41,9 @@ func inventoryCalls(t *testing.T, c *client.Client) {
 	t.Helper()
 	ctx := t.Context()
 	must2(0, c.Do(ctx, integrationapi.StarterCode, wire.WithBody(integrationapi.CodeRequest{Name: "orders", Language: "python", Target: "file"})))(t)
+	must2(0, c.Do(ctx, integrationapi.DerivePattern, wire.WithBody(integrationapi.PatternRequest{Before: "Order ", Marked: "17"})))(t)
+	tooLong := integrationapi.PatternRequest{Marked: "17", Others: make([]string, 21)}
+	problemOf(t, c.Do(ctx, integrationapi.DerivePattern, wire.WithBody(tooLong)), http.StatusUnprocessableEntity)
 	must2(0, c.Do(ctx, integrationapi.ListIntegrations, wire.None{}))(t)
 	err := c.Do(ctx, integrationapi.ShowIntegration, wire.Name{Name: "none"})
 	problemOf(t, err, http.StatusNotFound)

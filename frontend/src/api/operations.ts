@@ -102,6 +102,8 @@ import type {
   IntegrationKeysDecision,
   IntegrationMemory,
   IntegrationOpened,
+  IntegrationPatternRequest,
+  IntegrationPatterns,
   IntegrationPreview,
   IntegrationPreviewRequest,
   IntegrationRejectedRecords,
@@ -491,6 +493,11 @@ export const deleteToken = /* @__PURE__ */ operation<{
 export const deploy = /* @__PURE__ */ operation<{
   body: DeployRequest
 }, Deployed>('POST', '/deploy')
+
+/** Propose patterns for the function extract and the comparison matches, from an example in which a part is marked. Nothing is stored. */
+export const derivePattern = /* @__PURE__ */ operation<{
+  body: IntegrationPatternRequest
+}, IntegrationPatterns>('POST', '/integration-editor/pattern')
 
 /** Get the hosts and expiry of certificates in PEM, in the order of the request. Changes nothing. */
 export const describeCertificates = /* @__PURE__ */ operation<{

@@ -5879,6 +5879,17 @@ export interface IntegrationHL7 {
   on_no_ack?: string;
 }
 
+/** List adds the elements of a list that meet a condition, in an order, as $NAME[]. With Pick, it adds one as $NAME. */
+export interface IntegrationList {
+  from: string;
+  where?: IntegrationCondition;
+  sort?: IntegrationSort[];
+  /** only, which rejects a record with several; first or last */
+  pick?: string;
+  /** with Pick: reject (the default), skip or empty */
+  on_missing?: string;
+}
+
 /** LookupFile selects the rows of a file whose columns have the values in Match. Each attempt reads the file, and leaves it in place. */
 export interface IntegrationLookupFile {
   connection: string;
@@ -6018,15 +6029,16 @@ export interface IntegrationPaging {
   max_pages?: number;
 }
 
-/** Step has one of Filter, Compute, Lookup, Group and Changed. */
+/** Step has one of Filter, Compute, Lookup, List, Group and Changed. */
 export interface IntegrationStep {
-  /** Compute and Lookup add the field $NAME */
+  /** Compute, Lookup and List add the field $NAME */
   name?: string;
   /** they add it to each element of this list instead of the record */
   each?: string;
   filter?: IntegrationCondition;
   compute?: IntegrationValue;
   lookup?: IntegrationLookup;
+  list?: IntegrationList;
   group?: IntegrationGroup;
   changed?: IntegrationChanged;
 }
@@ -6103,6 +6115,10 @@ export interface IntegrationReply {
 export interface IntegrationStage {
   fields: IntegrationSourceField[];
   lists: string[];
+  /** the field $index of each list */
+  indexes?: IntegrationSourceField[];
+  /** the components of HL7 fields as lists, such as PID-3[].1 */
+  repetitions?: IntegrationSourceField[];
   /** in the stage of the targets, by the index of the target */
   responses?: IntegrationResponseFields[];
 }
@@ -6718,6 +6734,30 @@ export interface IntegrationMemoryNotice {
   keys: number;
   /** outdated: the keys become unconfirmed; restarts: every record counts as changed once; deleted: the step was removed */
   effect: string;
+}
+
+/** PatternRequest is an example, split at its marked part. All texts together can have 100,000 bytes. */
+export interface IntegrationPatternRequest {
+  before?: string;
+  marked: string;
+  after?: string;
+  /** further texts in which each pattern is tried; at most 20 */
+  others?: string[];
+}
+
+/** Patterns has the proposals, best first. */
+export interface IntegrationPatterns {
+  items: IntegrationPattern[];
+}
+
+/** Pattern finds the marked part of an example. */
+export interface IntegrationPattern {
+  kind: string;
+  pattern: string;
+  /** of the marked part, if the example has differing matches */
+  position?: number;
+  /** up to three different matches for each of the other texts */
+  found: string[][];
 }
 
 /** TargetQueue describes the queue of one target. */

@@ -64,6 +64,7 @@ export const other = service({ name: "other", handle: () => "` + text + `" });`)
 	})})
 	add("rollbackService", request{fill: "other", body: serviceapi.RollbackService{}})
 	add("previewSample", request{body: trialapi.SampleRequest{Channel: raw(`{"method": "POST", "path": "/accept", "service": "accept", "body": "json"}`), Name: "a.json", Sample: []byte("{}")}})
+	add("derivePattern", request{body: integrationapi.PatternRequest{Before: "Order ", Marked: "17"}})
 	add("starterCode", request{body: integrationapi.CodeRequest{Name: "starter", Language: "typescript", Target: "http", Connection: "partner"}})
 	all = append(all, action{"describeTarget", []request{
 		{body: integrationapi.DescribeRequest{Model: w.model, Target: new(0)}},

@@ -44,6 +44,7 @@ export const audit = {
   'audit.actions.deleteToken': 'Token widerrufen',
   'audit.actions.deploy': 'Bereitstellen',
   'audit.actions.deployFolder': 'Aus Ordner bereitstellen',
+  'audit.actions.derivePattern': 'Muster ableiten',
   'audit.actions.disableSecondFactor': 'Zweiten Faktor deaktivieren',
   'audit.actions.discardDrift': 'Lokale Änderungen verwerfen',
   'audit.actions.dismissRun': 'Joblauf verwerfen',

@@ -43,6 +43,7 @@ export const audit = {
   'audit.actions.deleteToken': 'Revoke token',
   'audit.actions.deploy': 'Deploy',
   'audit.actions.deployFolder': 'Deploy from folder',
+  'audit.actions.derivePattern': 'Derive a pattern',
   'audit.actions.disableSecondFactor': 'Disable second factor',
   'audit.actions.discardDrift': 'Discard local changes',
   'audit.actions.dismissRun': 'Dismiss job run',

@@ -45,6 +45,8 @@ func Gallery(name, zone, address string) integrationapi.Gallery {
 			start("only-changes", csv, onlyChanges, toAPI),
 			start("notify-once", fromWebhook, oncePerCrossing),
 			start("header-and-lines", fromFiles("xml", "*.xml"), toTwoTables),
+			start("pick-from-list", fromFiles("json", "*.json"), step(model.Step{Name: "chosen", List: &model.List{Where: &model.Condition{Is: "equal"}, Pick: "only"}}), toTable),
+			start("extract-from-text", csv, step(model.Step{Name: "part", Compute: &model.Value{Op: "extract", Args: []model.Value{{}, {}}}}), toTable),
 			start("account-and-contact", csv, toAccountAndContact),
 			start("route", csv, toRoutes),
 			start("webhook-to-queue", fromWebhook, toTopic),

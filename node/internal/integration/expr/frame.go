@@ -12,6 +12,7 @@ type frame struct {
 	run       *pipeline.Run
 	meta      *pipeline.Meta
 	variables []any // the record, and the current element of each list, outermost first
+	positions []int // of each of those elements in its list, from 0
 	rows      any
 	results   []result // by the ID of a [Subroutine]
 
@@ -65,11 +66,19 @@ func Variable(depth int) Expr {
 	return Expr{Key: "v" + strconv.Itoa(depth), isRead: true, eval: func(f *frame) (any, error) { return f.variables[depth], nil }}
 }
 
-func (f *frame) bind(depth int, v any) {
+// Position returns that of the [Variable] at a depth in its list, from 1. A loop must have bound the variable.
+func Position(depth int) Expr {
+	return Expr{Key: "position" + strconv.Itoa(depth), eval: func(f *frame) (any, error) { return strconv.Itoa(f.positions[depth] + 1), nil }}
+}
+
+func (f *frame) bind(depth, position int, v any) {
+	for len(f.positions) <= depth {
+		f.positions = append(f.positions, 0)
+	}
 	for len(f.variables) <= depth {
 		f.variables = append(f.variables, nil)
 	}
-	f.variables[depth] = v
+	f.variables[depth], f.positions[depth] = v, position
 }
 
 // MetaFields has the metadata, except for the line.

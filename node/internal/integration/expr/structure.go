@@ -95,25 +95,57 @@ func (p *place) find(shape *value.Shape) bool {
 
 // Map evaluates an expression for each element of a list, which is the variable at a depth.
 func (e Expr) Map(depth int, element Expr) Expr {
-	return e.loop("map", depth, element, func(results []any, _, result any) []any { return append(results, result) })
+	return e.loop("map", depth, element, func(results []any, result any) []any { return append(results, result) })
 }
 
 // FlatMap is like [Expr.Map] for an expression that returns lists, and joins those.
 func (e Expr) FlatMap(depth int, elements Expr) Expr {
-	return e.loop("flatMap", depth, elements, func(results []any, _, result any) []any { return append(results, value.AsList(result)...) })
+	return e.loop("flatMap", depth, elements, func(results []any, result any) []any { return append(results, value.AsList(result)...) })
 }
 
-// Filter is like [Expr.Map] for a condition, and returns the elements that meet it.
-func (e Expr) Filter(depth int, condition Expr) Expr {
-	return e.loop("filter", depth, condition, func(results []any, element, holds any) []any {
-		if holds == true {
-			return append(results, element)
+// MapWhere is like [Expr.Map] for the elements that meet a condition. It tests all before it maps any, and each retains
+// its [Position].
+func (e Expr) MapWhere(depth int, condition, element Expr) Expr {
+	from, test, eval, variable := e.eval, condition.eval, element.eval, Variable(depth).Key
+	key := e.Key + ".filter(" + variable + " => " + condition.Key + ").map(" + variable + " => " + element.Key + ")"
+	return Expr{Key: key, eval: func(f *frame) (any, error) {
+		list, err := from(f)
+		if err != nil {
+			return nil, err
 		}
-		return results
-	})
+		elements := value.AsList(list)
+		positions, err := f.selected(depth, elements, test)
+		if err != nil {
+			return nil, err
+		}
+		results := make([]any, len(positions))
+		for i, position := range positions {
+			f.bind(depth, position, elements[position])
+			if results[i], err = f.hold(eval); err != nil {
+				return nil, err
+			}
+		}
+		return results, nil
+	}}
 }
 
-func (e Expr) loop(name string, depth int, body Expr, add func(results []any, element, result any) []any) Expr {
+// selected returns the positions of the elements that meet a condition.
+func (f *frame) selected(depth int, elements []any, condition evaluator) ([]int, error) {
+	positions := make([]int, 0, len(elements))
+	for i, element := range elements {
+		f.bind(depth, i, element)
+		holds, err := f.hold(condition)
+		if err != nil {
+			return nil, err
+		}
+		if holds == true {
+			positions = append(positions, i)
+		}
+	}
+	return positions, nil
+}
+
+func (e Expr) loop(name string, depth int, body Expr, add func(results []any, result any) []any) Expr {
 	from, eval := e.eval, body.eval
 	return Expr{Key: e.Key + "." + name + "(" + Variable(depth).Key + " => " + body.Key + ")", eval: func(f *frame) (any, error) {
 		list, err := from(f)
@@ -122,19 +154,19 @@ func (e Expr) loop(name string, depth int, body Expr, add func(results []any, el
 		}
 		elements := value.AsList(list)
 		results := make([]any, 0, len(elements))
-		for _, element := range elements {
-			f.bind(depth, element)
+		for i, element := range elements {
+			f.bind(depth, i, element)
 			result, err := f.hold(eval)
 			if err != nil {
 				return nil, err
 			}
-			results = add(results, element, result)
+			results = add(results, result)
 		}
 		return results, nil
 	}}
 }
 
-// Every is like [Expr.Filter], but reports whether all elements meet the condition. It stops at the first that does not.
+// Every reports whether all elements of a list meet a condition. It stops at the first that does not.
 func (e Expr) Every(depth int, condition Expr) Expr {
 	from, test := e.eval, condition.eval
 	return Expr{Key: e.Key + ".every(" + Variable(depth).Key + " => " + condition.Key + ")", eval: func(f *frame) (any, error) {
@@ -142,8 +174,8 @@ func (e Expr) Every(depth int, condition Expr) Expr {
 		if err != nil {
 			return nil, err
 		}
-		for _, element := range value.AsList(list) {
-			f.bind(depth, element)
+		for i, element := range value.AsList(list) {
+			f.bind(depth, i, element)
 			if holds, err := f.test(test); holds != true || err != nil {
 				return false, err
 			}

@@ -106,12 +106,23 @@ func settingsOf(m model.Model, changed, target int) string {
 	}
 	var fields []string
 	for _, f := range m.Source.Fields {
-		if isTyped := cmp.Or(f.Type, "text") != "text" || f.Read != ""; isTyped && mayUse(f.Path) {
+		if isTyped := cmp.Or(f.Type, "text") != "text" || f.Read != ""; isTyped && (mayUse(f.Path) || isCopied(m, f.Path, mayUse)) {
 			fields = append(fields, textOf([]string{f.Path, f.Type, f.Read}))
 		}
 	}
 	slices.Sort(fields)
 	return text + textOf(append(fields, cmp.Or(m.Source.Decimal, "point"), m.Source.DateFormat, m.Source.Zone))
+}
+
+// isCopied reports whether a step list that is in use copies a field.
+func isCopied(m model.Model, path string, mayUse func(path string) bool) bool {
+	return slices.ContainsFunc(m.Steps, func(s model.Step) bool {
+		if s.List == nil || !mayUse("$"+s.Name) {
+			return false
+		}
+		list := strings.TrimLeft(strings.TrimPrefix(s.List.From, "$rows"), "[].")
+		return strings.HasPrefix(path, list)
+	})
 }
 
 // deliveredPart returns a target without the settings that only name it, validate records or handle failures.

@@ -16,11 +16,11 @@ import (
 
 // fieldRead is one use of a field's value.
 type fieldRead struct {
-	path, inRow model.Path
-	key         string // of its expression
-	added       bool   // by a step
-	exact       bool
-	conversion  *columns.Conversion // to the plain notation of its type, if that is all it is used for
+	path       model.Path
+	key        string // of its expression
+	added      bool   // by a step
+	exact      bool
+	conversion *columns.Conversion // to the plain notation of its type, if that is all it is used for
 }
 
 // comparedStep is what the generator knew at the step changed.
@@ -33,7 +33,7 @@ type comparedStep struct {
 func (g *generator) markComparedStep() (at comparedStep) {
 	at = comparedStep{reads: len(g.demand.reads), named: len(g.demand.resolved), expressions: g.demand.expressions, grouped: g.grouped}
 	for path, o := range g.known {
-		if o.added {
+		if o.added || o.isCopy {
 			at.added = append(at.added, namesOf(g.quietPath(path))...)
 		}
 	}
@@ -67,11 +67,13 @@ func (g *generator) laterReads(at comparedStep) (reads []fieldRead) {
 	}
 	for _, read := range g.demand.reads[at.reads:] {
 		read.exact = read.exact || slices.Contains(exact, read.path.String())
+		read.path = g.beforeLaterCopies(at, read.path)
 		reads = append(reads, read)
 	}
 	// A computed field can be a copy of any other.
 	isAnyExact := slices.ContainsFunc(reads, func(read fieldRead) bool { return read.exact && read.added })
 	for _, list := range g.demand.resolved[at.named:] {
+		list.path = g.beforeLaterCopies(at, list.path)
 		if !slices.ContainsFunc(reads, func(read fieldRead) bool { return hasPrefix(read.path, list.path) }) {
 			reads = append(reads, list)
 		}
@@ -79,7 +81,7 @@ func (g *generator) laterReads(at comparedStep) (reads []fieldRead) {
 	for i := range reads {
 		reads[i].exact = reads[i].exact || isAnyExact && reads[i].conversion == nil
 		if !at.grouped {
-			reads[i].path = reads[i].inRow
+			reads[i].path = g.withinRow(reads[i].path)
 		}
 	}
 	isLater := func(name string) bool { return strings.HasPrefix(name, "$") && !slices.Contains(at.added, name) }

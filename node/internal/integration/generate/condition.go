@@ -15,6 +15,7 @@ const (
 	equalities = "equal, not_equal, one_of"
 	orderings  = "less, at_most, greater, at_least"
 	textTests  = "contains, not_contains, starts_with, ends_with"
+	matchTests = "matches, not_matches"
 	emptyTests = "empty, not_empty"
 )
 
@@ -43,13 +44,15 @@ func (g *generator) condition(s scope, at string, c model.Condition) expr.Expr {
 }
 
 func (g *generator) comparison(s scope, at string, c model.Condition) expr.Expr {
-	if g.requireChoice(at+".is", c.Is, equalities+", "+orderings+", "+textTests+", "+emptyTests) == "" {
+	if g.requireChoice(at+".is", c.Is, equalities+", "+orderings+", "+textTests+", "+matchTests+", "+emptyTests) == "" {
 		return expr.True
 	}
 	s.tolerant = s.tolerant || among(c.Is, emptyTests)
 	left := g.read(s, at+".field", c.Field)
 	var right []operand
 	switch {
+	case among(c.Is, matchTests):
+		return g.patternTest(at, c, left)
 	case among(c.Is, emptyTests):
 	case c.Is == "one_of":
 		g.require(at+".values", strings.Join(c.Values, ""))

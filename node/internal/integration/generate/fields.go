@@ -26,6 +26,7 @@ type origin struct {
 	optional bool // its presence is not checked
 	added    bool // by a step
 	closed   bool // it has only the members that are declared
+	isCopy   bool // it is the field of a step list
 }
 
 func (g *generator) isTable() bool { return isTableFormat(g.m.Source.Format) }
@@ -106,6 +107,7 @@ func (g *generator) recordStage() {
 			}
 		}
 	}
+	stage.Indexes, stage.Repetitions = g.indexFields(stage.Lists), g.repetitionFields()
 	g.stages = append(g.stages, stage)
 }
 
@@ -128,6 +130,9 @@ func columnName(text string) string {
 
 // fieldPath parses the required path of a value in a record.
 func (g *generator) fieldPath(at, text string) model.Path {
+	if p := g.detachedField(at, text); p != nil {
+		return p
+	}
 	if p := g.repetitionField(at, text); p != nil {
 		return p
 	}
@@ -154,6 +159,7 @@ func (g *generator) listPath(at, text string) model.Path {
 	if !p[len(p)-1].List {
 		p = append(p, model.Segment{List: true})
 	}
+	g.detachedField(at, p.String()) // reports a list inside a copied segment
 	isHL7List := g.segmentList(p) != "" && len(g.withinRow(p)) == 2 || g.repetitionField(at, p.String()) != nil
 	if o := g.resolve(at, p); !o.added && !isHL7List && (g.isTable() || g.m.Source.Format == "hl7") {
 		g.fail(at, "field_unavailable", "path", text)
@@ -165,8 +171,12 @@ func (g *generator) listPath(at, text string) model.Path {
 func (g *generator) resolve(at string, p model.Path) origin {
 	g.noteResponse(at, p)
 	g.noteHeader(p)
-	g.demand.named = append(g.demand.named, g.withinRow(p))
-	g.demand.resolved = append(g.demand.resolved, fieldRead{path: p, inRow: g.withinRow(p)})
+	g.demand.named = append(g.demand.named, g.lineage(p)...)
+	g.demand.resolved = append(g.demand.resolved, fieldRead{path: p})
+	return g.originOf(at, g.describedBy(p))
+}
+
+func (g *generator) originOf(at string, p model.Path) origin {
 	text := p.String()
 	if g.grouped && p[0] == rowsPath[0] {
 		g.usesRows = true

@@ -113,6 +113,7 @@ type generator struct {
 	columns   []string      // that a table must have
 	notations []notationUse // of the conversions so far
 	lookups   []model.Path  // the fields that have the rows of lookups
+	copies    []listCopy    // the fields that the steps list have added
 	demand    demand
 	usesRows  bool
 	external  bool // the mapping needs a connection or a dictionary

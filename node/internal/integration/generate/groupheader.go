@@ -109,5 +109,5 @@ func (g *generator) usedType(o operand, p model.Path) string {
 
 // quietPath is fieldPath for a text whose problems another part reports.
 func (g *generator) quietPath(text string) model.Path {
-	return (&generator{m: g.m, grouped: g.grouped}).fieldPath("", text)
+	return (&generator{m: g.m, grouped: g.grouped, copies: g.copies}).fieldPath("", text)
 }

@@ -55,7 +55,7 @@ func (g *generator) withParentSegment(s scope, text string) scope {
 	}
 	list, current := deepestList([]string{text}), s.variables[len(s.variables)-1]
 	if from, rest := g.locate(s, list); from.Is(current.code) && model.HL7Parent(rest.HL7List(), g.segmentList(current.path)) {
-		s.variables = append(slices.Clip(s.variables), variable{list, hl7Segment(from, rest[0].Name)})
+		s.variables = append(slices.Clip(s.variables), variable{path: list, code: hl7Segment(from, rest[0].Name)})
 	}
 	return s
 }

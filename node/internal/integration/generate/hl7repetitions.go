@@ -37,7 +37,8 @@ func (g *generator) repetitionField(at, text string) model.Path {
 		return nil
 	}
 	component := strings.Join(namesOf(p[len(list):]), ".")
-	if len(inside) != 2 || !isRepetition(inside) || !strings.HasPrefix(inside[0].Name, segment) || !hl7Component.MatchString(component) {
+	isComponent := hl7Component.MatchString(component) || component == model.IndexField
+	if len(inside) != 2 || !isRepetition(inside) || !strings.HasPrefix(inside[0].Name, segment) || !isComponent {
 		g.fail(at, "invalid", "reason", "must have [] after a segment or a field, as in OBX[].OBX-5 or PID-3[].1")
 		return child(nil, "MSH-1") // prevents further errors about this path
 	}

@@ -17,6 +17,9 @@ func (g *generator) mapsInParts(t *target) bool {
 	if !g.grouped || !hasAllRowsInOneFile || !hasPrefix(t.each.list, rowsPath) {
 		return false
 	}
+	if mentions(t.Target, rowsPrefix+model.IndexField) { // each part would count from 1
+		return false
+	}
 	if t.When != nil && conditionNeedsAllRows(*t.When) {
 		return false
 	}
@@ -24,9 +27,11 @@ func (g *generator) mapsInParts(t *target) bool {
 }
 
 // mentionsRows reports whether a part of a model refers to the members of a group.
-func mentionsRows(part any) bool {
+func mentionsRows(part any) bool { return mentions(part, "$rows") }
+
+func mentions(part any, path string) bool {
 	text, _ := json.Marshal(part) // the model was decoded from JSON
-	return strings.Contains(string(text), "$rows")
+	return strings.Contains(string(text), path)
 }
 
 func needsAllRows(v model.Value) bool {
@@ -59,7 +64,7 @@ func (g *generator) inParts(t *target, function pipeline.Func[[]any]) pipeline.F
 func (g *generator) streamsRows() bool {
 	group := slices.IndexFunc(g.m.Steps, func(s model.Step) bool { return s.Group != nil })
 	mayNeedRows := func(s model.Step) bool {
-		readsOnlyItsFields := s.Filter != nil || s.Compute != nil || s.Lookup != nil
+		readsOnlyItsFields := s.Filter != nil || s.Compute != nil || s.Lookup != nil || s.List != nil
 		return !readsOnlyItsFields || mentionsRows(s)
 	}
 	return g.usesRows && !g.demand.allRows && !slices.ContainsFunc(g.m.Steps[group+1:], mayNeedRows)

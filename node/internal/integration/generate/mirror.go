@@ -179,7 +179,7 @@ func (g *generator) keysFunction(t *target, key []field, when *model.Condition) 
 func (g *generator) stepsFor(reads func(name string) bool) int {
 	readsTotal := func(total model.Total) bool { return reads(total.Name) }
 	for i, step := range slices.Backward(g.m.Steps) {
-		addsField := step.Compute != nil || step.Lookup != nil
+		addsField := step.Compute != nil || step.Lookup != nil || step.List != nil
 		readsGroup := step.Group != nil && (reads("rows") || slices.ContainsFunc(step.Group.Totals, readsTotal))
 		if addsField && reads(step.Name) || readsGroup {
 			return i + 1

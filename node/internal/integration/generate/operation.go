@@ -91,6 +91,9 @@ func (g *generator) operation(s scope, at string, v model.Value, want string) op
 	if v.Op == "format_date" {
 		g.checkNotation(at+".args.1", "datetime", v.Args[1].Constant)
 	}
+	if v.Op == "extract" {
+		g.checkExtract(at, v)
+	}
 	if isParsed(f.Result) {
 		result.notation, result.computed = plain, f.Result == "decimal"
 	} else if v.Op == "replace" && v.Args[1].Constant == "." {
@@ -109,7 +112,7 @@ func (g *generator) listArgument(s scope, at string, v model.Value, typ string) 
 		g.fail(at, "list_required")
 		return expr.None
 	}
-	s.variables = slices.DeleteFunc(slices.Clone(s.variables), func(v variable) bool { return hasPrefix(v.path, innermost) })
+	s = s.outside(innermost)
 	s.opaque, s.tolerant = true, s.tolerant || v.Default != ""
 	o, _ := g.readAll(s, at, v.From)
 	o = g.withRead(at, o, v.Read)

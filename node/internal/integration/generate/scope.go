@@ -23,6 +23,8 @@ type scope struct {
 type variable struct {
 	path model.Path
 	code expr.Expr
+
+	isStepItem bool // it is the element for which a step with each is called
 }
 
 // usage is what a function reads.
@@ -31,6 +33,8 @@ type usage struct {
 	expected []model.Path // those whose presence is yet to be checked
 	opaque   bool         // it has values that paths does not cover
 	meta     bool         // it reads a field of $meta
+
+	readsStepIndex bool // see [numbered]
 }
 
 func runScope() scope { return scope{usage: &usage{}} }
@@ -38,7 +42,7 @@ func runScope() scope { return scope{usage: &usage{}} }
 func recordScope() scope { return scope{usage: &usage{}, variables: []variable{{code: expr.Record}}} }
 
 func (s scope) enter(list model.Path) scope {
-	s.variables = append(slices.Clip(s.variables), variable{list, expr.Variable(len(s.variables))})
+	s.variables = append(slices.Clip(s.variables), variable{path: list, code: expr.Variable(len(s.variables))})
 	return s
 }
 
@@ -77,17 +81,19 @@ func (g *generator) readAll(s scope, at, text string) (value operand, list model
 		return empty, nil
 	case p[0].Name == "$meta":
 		return g.readMeta(s, at, p), nil
+	case g.indexedList(p) != nil:
+		return g.readIndex(s, at, g.indexedList(p))
 	}
 	o := g.resolve(at, p)
 	g.use(s, p, o)
-	g.demand.values = append(g.demand.values, g.withinRow(p))
+	g.demand.values = append(g.demand.values, g.lineage(p)...)
 	defer func() {
-		g.demand.reads = append(g.demand.reads, fieldRead{path: p, inRow: g.withinRow(p), key: value.code.Key, added: o.added, exact: s.positional})
+		g.demand.reads = append(g.demand.reads, fieldRead{path: p, key: value.code.Key, added: o.added, exact: s.positional})
 	}()
 	value, isHL7 := o.operand, g.m.Source.Format == "hl7" && !o.added
 	value.label, value.hl7Copy = strings.Join(namesOf(g.withinRow(p)), "."), nil
-	if !o.added || g.lookupOf(g.withinRow(p)) != nil {
-		value.fields = []fieldText{{path: g.withinRow(p)}}
+	if texts := g.textsOf(p, o); texts != nil {
+		value.fields = texts
 	}
 	from, rest := g.locate(s, p)
 	if lists := listsOf(rest); len(lists) > 0 {
@@ -236,7 +242,7 @@ func (g *generator) repeat(s scope, l loop, element func(scope) expr.Expr) expr.
 		return code.FlatMap(inner.itemDepth(), g.repeat(inner, l, element))
 	}
 	if l.filter != nil {
-		code = code.Filter(inner.itemDepth(), l.filter(inner))
+		return code.MapWhere(inner.itemDepth(), l.filter(inner), element(inner))
 	}
 	return code.Map(inner.itemDepth(), element(inner))
 }

@@ -111,8 +111,11 @@ func (g *generator) isNeverNull(p model.Path) bool {
 	if step, ok := g.computeStepOf(p); ok {
 		return g.onlyEmptySteps[step]
 	}
-	inRow := g.withinRow(p)
-	if len(inRow) != 1 {
+	if g.indexedList(p) != nil {
+		return true
+	}
+	inRow := g.withinRow(g.original(p))
+	if len(inRow) != 1 || g.mayBeMissing(p) {
 		return false
 	}
 	isTotal := func(step model.Step) bool {
@@ -177,7 +180,7 @@ func (g *generator) stepState(i int) expr.Expr {
 	g.grouped = g.followsGroup(i)
 	at, step, s := index("steps", i), g.m.Steps[i], recordScope()
 	if each := g.listPath(at+".each", step.Each); each != nil {
-		s = s.enter(each)
+		s = s.enterStep(each)
 	}
 	state := g.state(s, at+".compute", *step.Compute)
 	g.computedStates[i] = state

@@ -41,18 +41,29 @@ func (g *generator) step(at string, step model.Step) deferred[pipeline.Step] {
 	if !g.oneOf(at, strings.Join(kinds, ", "), isSet...) {
 		return nil
 	}
-	g.onlyWith(at+".each", step.Each != "" && step.Compute == nil && step.Lookup == nil, "compute, lookup")
+	g.onlyWith(at+".each", step.Each != "" && step.Compute == nil && step.Lookup == nil && step.List == nil, "compute, lookup, list")
 	s, each := recordScope(), g.listPath(at+".each", step.Each)
 	g.rejectRepetitions(at+".each", each)
 	if each != nil {
-		s = s.enter(each)
+		s = s.enterStep(each)
 	}
 	c := stepCompiler{g: g, scope: s, at: at, kind: kinds[slices.Index(isSet, true)], name: step.Name, each: each}
+	compiled, list := g.stepOfKind(c, step), g.stepList(each)
+	if !s.readsStepIndex {
+		return compiled
+	}
+	return func() pipeline.Step { return numbered(compiled(), list) }
+}
+
+func (g *generator) stepOfKind(c stepCompiler, step model.Step) deferred[pipeline.Step] {
+	s, at, each := c.scope, c.at, c.each
 	switch {
 	case step.Filter != nil:
 		return ready(filter.Compile(c, *step.Filter))
 	case step.Compute != nil:
 		return ready(compute.Compile(c, *step.Compute))
+	case step.List != nil:
+		return ready(c.list(*step.List))
 	case step.Group != nil:
 		return g.group(at+".group", *step.Group)
 	case step.Changed != nil:
@@ -166,6 +177,7 @@ func (g *generator) declareGroup(at string, group model.Group, totals []operand)
 	for path, o := range maps.Clone(g.known) {
 		g.known[rowsPrefix+path] = o
 	}
+	g.copies = append(g.copies, mapped(g.copies, listCopy.inRows)...)
 	for _, f := range g.fields {
 		f.Path = rowsPrefix + f.Path
 		g.fields = append(g.fields, f)

@@ -191,15 +191,10 @@ func (g *generator) valuesCheckOf(t *target) []expr.Expr {
 
 // elementCheck is shapeCheck for the fields in an XML list that may be empty, and is then absent.
 func (g *generator) elementCheck(s scope, t *target) []expr.Expr {
-	if g.m.Source.Format != "xml" || !t.AllowEmpty || t.each.list == nil {
+	if !t.AllowEmpty || t.each.list == nil {
 		return nil
 	}
-	inside := slices.DeleteFunc(slices.Clone(s.expected), func(p model.Path) bool { return !hasPrefix(p, t.each.list) })
-	if len(inside) == 0 {
-		return nil
-	}
-	s.expected = slices.DeleteFunc(s.expected, func(p model.Path) bool { return hasPrefix(p, t.each.list) })
-	return []expr.Expr{expr.If(hasElements(valuesAt(expr.Record, t.each.list)), g.fieldsCheck(inside), expr.Absent)}
+	return g.xmlListCheck(s, t.each.list)
 }
 
 func (t *target) checksValues() bool {

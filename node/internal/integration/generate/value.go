@@ -347,13 +347,7 @@ func (g *generator) joinedList(s scope, at string, v model.Value) operand {
 		return g.value(s, index(at+".args", i), v.Args[i], "text")
 	}
 	separator, padded := text(s, 0).code, false
-	// A variable for an element of the list is hidden instead of removed, so that the new one gets another depth.
-	s.variables = slices.Clone(s.variables)
-	for i, enclosing := range s.variables {
-		if hasPrefix(enclosing.path, list) {
-			s.variables[i].path = model.Path{{}}
-		}
-	}
+	s = s.outside(list)
 	if len(s.variables) == 0 {
 		g.fail(at+".each", "field_per_run", "path", v.Each)
 		return empty

@@ -61,6 +61,7 @@ func (h Handlers) Routes() []endpoint.Route {
 		endpoint.Handle(integrationapi.IntegrationGallery, integrationGallery),
 		endpoint.Handle(integrationapi.AnalyzeSample, h.analyzeSample),
 		endpoint.Handle(integrationapi.DescribeTarget, h.describeTarget),
+		endpoint.Handle(integrationapi.DerivePattern, derivePattern),
 		endpoint.Handle(integrationapi.PreviewIntegration, h.previewIntegration),
 		endpoint.Handle(integrationapi.SaveIntegration, h.saveIntegration),
 		endpoint.Handle(integrationapi.OpenIntegration, h.openIntegration),

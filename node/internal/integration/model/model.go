@@ -101,13 +101,14 @@ type Paging struct {
 	MaxPages  int    `json:"max_pages,omitempty"`
 }
 
-// Step has one of Filter, Compute, Lookup, Group and Changed.
+// Step has one of Filter, Compute, Lookup, List, Group and Changed.
 type Step struct {
-	Name    string     `json:"name,omitempty"`              // Compute and Lookup add the field $NAME
+	Name    string     `json:"name,omitempty"`              // Compute, Lookup and List add the field $NAME
 	Each    string     `json:"each,omitempty" holds:"path"` // they add it to each element of this list instead of the record
 	Filter  *Condition `json:"filter,omitempty"`
 	Compute *Value     `json:"compute,omitempty"`
 	Lookup  *Lookup    `json:"lookup,omitempty"`
+	List    *List      `json:"list,omitempty"`
 	Group   *Group     `json:"group,omitempty"`
 	Changed *Changed   `json:"changed,omitempty"`
 }

@@ -5,6 +5,9 @@ type Stage struct {
 	Fields []SourceField `json:"fields"`
 	Lists  []string      `json:"lists"`
 
+	Indexes     []SourceField `json:"indexes,omitempty"`     // the field $index of each list
+	Repetitions []SourceField `json:"repetitions,omitempty"` // the components of HL7 fields as lists, such as PID-3[].1
+
 	Responses []ResponseFields `json:"responses,omitempty"` // in the stage of the targets, by the index of the target
 }
 

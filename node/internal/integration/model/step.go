@@ -22,5 +22,8 @@ func (s Step) MaySkip() bool {
 	if s.Lookup != nil {
 		return s.Lookup.OnMissing == "skip"
 	}
+	if s.List != nil {
+		return s.List.OnMissing == "skip"
+	}
 	return s.Compute == nil && s.Group == nil && s.Changed == nil
 }

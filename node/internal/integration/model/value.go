@@ -32,7 +32,7 @@ type Condition struct {
 
 	Field string `json:"field,omitempty"` // a path
 	// Is names the comparison: equal, not_equal, less, at_most, greater, at_least, contains, not_contains,
-	// starts_with, ends_with, one_of, empty or not_empty.
+	// starts_with, ends_with, matches, not_matches, one_of, empty or not_empty.
 	Is     string   `json:"is,omitempty"`
 	Value  string   `json:"value,omitempty"`
 	Values []string `json:"values,omitempty"` // for one_of

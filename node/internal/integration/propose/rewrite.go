@@ -36,9 +36,12 @@ func Rename(m *model.Model, from, to string) error {
 }
 
 func replacePrefix(m *model.Model, old, now model.Path) {
+	renames := append(copiesOf(m, old, now), [2]model.Path{old, now})
 	r := rewriter(func(path model.Path) model.Path {
-		if hasPrefix(path, old) {
-			return slices.Concat(now, path[len(old):])
+		for _, rename := range renames {
+			if hasPrefix(path, rename[0]) {
+				return slices.Concat(rename[1], path[len(rename[0]):])
+			}
 		}
 		return path
 	})

@@ -16,7 +16,7 @@ import { type Draft, editDraft, put, setDraft } from './draft'
 import { entriesOf, type Entry, problemsOf } from './parts'
 import { Pipeline } from './Pipeline'
 import { problemsOfDraft } from './problems'
-import { fieldsOfTarget } from './responses'
+import { fieldsOfStage, fieldsOfTarget } from './responses'
 import { ShapeChanges } from './Sample'
 import { type Outcome, Save } from './Save'
 import { Settings } from './Settings'
@@ -41,7 +41,7 @@ export function Editor({ cluster, id, draft, gallery, ...exits }: Exits & { clus
   const editing: Editing = {
     cluster, id, draft, gallery, claim, problems: problemsOfDraft(draft),
     existing: [...useDefinitions(cluster.id, 'outgoing').data ?? [], ...useDefinitions(cluster.id, 'security').data ?? []],
-    fields: entry.member?.list === 'targets' ? fieldsOfTarget(stages.at(-1), entry.member.index) : stages[entry.member?.index ?? 0]?.fields ?? [],
+    fields: entry.member?.list === 'targets' ? fieldsOfTarget(stages.at(-1), entry.member.index) : fieldsOfStage(stages[entry.member?.index ?? 0]),
     examples: new Map([data?.source, ...data?.steps ?? []].flatMap((stage) => examplesOf(stage?.records[0] ?? {}))),
     edit: (change) => editDraft(id, change),
     set: (at, value) => editDraft(id, (now) => put(now, ['model', ...at], value)),

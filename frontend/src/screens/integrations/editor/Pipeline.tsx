@@ -11,7 +11,10 @@ import { type Draft, freeName, type List, newPart, put } from './draft'
 import { type Entry, icons, newLookups, problemsOf, stepKinds, targetKinds } from './parts'
 import { withLastTargetPlaced } from './replies'
 
-const newSteps: IntegrationStep = { filter: newCondition, compute: {}, lookup: newLookups.table, group: { by: [] }, changed: {} }
+const newSteps: IntegrationStep = { filter: newCondition, compute: {}, lookup: newLookups.table, list: { from: '' }, group: { by: [] }, changed: {} }
+
+/** The steps that add a field, with its proposed name. */
+const stepNames: Partial<Record<string, string>> = { compute: 'value', lookup: 'found', list: 'chosen' }
 
 function append(draft: Draft, list: List, value: IntegrationStep | IntegrationTarget): Draft {
   const part = newPart()
@@ -22,8 +25,8 @@ export function Pipeline({ entries }: { entries: readonly Entry[] }) {
   const { draft: { model }, gallery, existing, edit } = useEditing()
   const { steps = [], targets } = model
   const addStep = (kind: (typeof stepKinds)[number]) => {
-    const name = freeName(kind === 'lookup' ? 'found' : 'value', (one) => steps.some((step) => step.name === one), '')
-    edit((now) => append(now, 'steps', { [kind]: newSteps[kind], ...(['compute', 'lookup'].includes(kind) && { name }) }))
+    const name = freeName(stepNames[kind] ?? '', (one) => steps.some((step) => step.name === one), '')
+    edit((now) => append(now, 'steps', { [kind]: newSteps[kind], ...(kind in stepNames && { name }) }))
   }
   const withTarget = (now: Draft, kind: (typeof targetKinds)[number]): Draft => {
     const starter = gallery.targets.find((one) => one.id === kind)

@@ -9,7 +9,9 @@ import { Condition } from './Condition'
 import { useEditing, useSetting } from './context'
 import { AddButton, type Bound, Choice, Choices, EachSelect, FieldSelect, IconButton, Text } from './controls'
 import { freeName } from './draft'
+import { ListSettings } from './List'
 import { LookupSettings } from './Lookup'
+import { stepKind } from './parts'
 import { pathOptions } from './paths'
 import { addedNames } from './responses'
 import { ValueWithOptions } from './Value'
@@ -24,7 +26,9 @@ export function StepSettings({ at, step }: { at: Path; step: IntegrationStep }) 
         <AddedName each={step.each} at={[...at, 'name']} label="builder.step.name" help="builder.step.name.help" />
         <EachSelect at={[...at, 'each']} label="builder.step.each" />
       </div>
-      {step.lookup ? <LookupSettings at={[...at, 'lookup']} step={step} lookup={step.lookup} /> : <ValueWithOptions at={[...at, 'compute']} label={t('builder.value')} />}
+      {step.lookup && <LookupSettings at={[...at, 'lookup']} step={step} lookup={step.lookup} />}
+      {step.list && <ListSettings at={[...at, 'list']} list={step.list} />}
+      {stepKind(step) === 'compute' && <ValueWithOptions at={[...at, 'compute']} label={t('builder.value')} />}
     </>
   )
 }

@@ -12,6 +12,7 @@ import { optionText, useEditing, useError, useSetting } from './context'
 import { AddButton, AddNamed, Choice, datePatterns, IconButton, Text, timePatterns, useFieldPicker } from './controls'
 import { constantArguments } from './functions'
 import { listsOf, pathOptions } from './paths'
+import { PatternFromExample } from './Pattern'
 import { Template } from './Template'
 
 /** `each` is a join over a list, which also has `op`. */
@@ -121,6 +122,12 @@ function Call({ at }: { at: Path }) {
           onRemove={i >= op.min_args ? () => set({ ...value, args: args.toSpliced(i, 1) }) : undefined}
         />
       ))}
+      {value.op === 'extract' && (
+        <PatternFromExample
+          field={args[0]?.from} pattern={args[1]?.constant} withPosition
+          onChoose={({ pattern, position }) => set({ ...value, args: [args[0] ?? {}, { constant: pattern }, ...(position ? [{ constant: String(position) }] : [])] })}
+        />
+      )}
       {op && args.length < (op.max_args || Infinity) && <AddButton label="builder.argument.more" onClick={() => set({ ...value, args: [...args, {}] })} />}
     </div>
   )

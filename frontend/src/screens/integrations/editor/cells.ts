@@ -21,6 +21,16 @@ export function stateLabel(value: unknown, absent: string): string | undefined {
 export const examplesOf = (record: unknown, parent = ''): [string, unknown][] =>
   cellsOf(record, parent).flatMap(([name, value]) => (Array.isArray(value) ? examplesOf(value[0], `${name}[]`) : [[name, value]]))
 
+const valuesOf = (record: unknown, parent = ''): [string, unknown][] =>
+  cellsOf(record, parent).flatMap(([name, value]) => (Array.isArray(value) ? value.flatMap((element) => valuesOf(element, `${name}[]`)) : [[name, value]]))
+
+/** The distinct texts of a field in some records, by the label of its path. Long ones are shortened. */
+export function textsOf(records: readonly unknown[], label: string): string[] {
+  const values = records.flatMap((record) => valuesOf(record)).filter(([name]) => name === label || `${name}.#text` === label).map(([, value]) => value)
+  const texts = values.flatMap((value) => (typeof value === 'string' || typeof value === 'number' ? [String(value).trim().slice(0, 4000)] : []))
+  return [...new Set(texts)].filter(Boolean)
+}
+
 /** The member of a target's input that holds mapped fields. */
 const wrapperOf = ({ http, publish, reply, sql }: IntegrationTarget): string | undefined => (http || publish || reply ? 'json' : sql?.mode === 'replace' ? 'key' : undefined)
 

@@ -5,11 +5,13 @@ type Proposals = Readonly<Record<string, IntegrationCondition | undefined>>
 
 export const isOrdering = ({ is = '' }: IntegrationCondition): boolean => ['less', 'at_most', 'greater', 'at_least'].includes(is)
 
+export const isMatch = ({ is = '' }: IntegrationCondition): boolean => is.endsWith('matches')
+
 /** Reports whether the values are compared as text, so that their case matters. */
 export function comparesText(condition: IntegrationCondition, fields: readonly IntegrationSourceField[]): boolean {
   const { field, is = '', type } = condition
   if (!field || is.endsWith('empty')) return false
-  return /contains|_with/.test(is) || (type || fields.find((one) => one.path === field)?.type || 'text') === 'text'
+  return /contains|_with|matches/.test(is) || (type || fields.find((one) => one.path === field)?.type || 'text') === 'text'
 }
 
 /** Only text fields have a proposal. If either field has another type, that one applies. */

@@ -9,6 +9,7 @@ export const constantArguments: Record<string, number[]> = {
   substring: [1, 2],
   replace: [1, 2],
   split: [1, 2],
+  extract: [1, 2],
   pad: [1, 2],
   add_months: [1],
   add_days: [1],

@@ -1,6 +1,6 @@
 // Shows the paths of a model, such as lines[].sku.
 import type { IntegrationSourceField } from '../../../api/types'
-import { optionalText } from '../../../text'
+import { optionalText, t } from '../../../text'
 
 /** Names the status or the Location header of a response. */
 function transportLabel(path: string): string | undefined {
@@ -9,8 +9,13 @@ function transportLabel(path: string): string | undefined {
   return label ? `${response}: ${label}` : undefined
 }
 
+/** Names the position of an element. */
+const indexLabel = (path: string): string | undefined => (path.endsWith('[].$index') ? `${plainLabel(path.slice(0, -7))}: ${t('builder.list.index')}` : undefined)
+
+const plainLabel = (path: string): string => path.replace(/\\(.)/g, '$1')
+
 export const pathLabel = (path: string): string =>
-  (path.startsWith('$meta.') && optionalText(`builder.meta.${path.slice(6)}`)) || transportLabel(path) || path.replace(/\\(.)/g, '$1')
+  (path.startsWith('$meta.') && optionalText(`builder.meta.${path.slice(6)}`)) || transportLabel(path) || indexLabel(path) || plainLabel(path)
 
 export const pathOptions = (paths: readonly (string | undefined)[]): { value: string; label: string }[] =>
   [...new Set(paths)].flatMap((path) => (path ? [{ value: path, label: pathLabel(path) }] : []))

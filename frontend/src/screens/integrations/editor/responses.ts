@@ -28,6 +28,9 @@ export function responseName(model: IntegrationModel, { name }: IntegrationTarge
   return freeName(isTelling ? name : 'response', (one) => addedNames(model).includes(one), '')
 }
 
+/** The fields that a step can use, including the positions in lists. */
+export const fieldsOfStage = (stage: IntegrationStage | undefined): IntegrationSourceField[] => [...stage?.fields ?? [], ...stage?.indexes ?? []]
+
 /** The fields that a target can use, including those of earlier responses. */
 export const fieldsOfTarget = (stage: IntegrationStage | undefined, index: number): IntegrationSourceField[] =>
-  [...stage?.fields ?? [], ...stage?.responses?.slice(0, index).flatMap(({ added = [] }) => added) ?? []]
+  [...fieldsOfStage(stage), ...stage?.responses?.slice(0, index).flatMap(({ added = [] }) => added) ?? []]

@@ -28,7 +28,7 @@ func TextOf(v any, label string) (string, error) {
 		found = reject.Phrase{"a list of ", len(v)}
 	case *value.Object:
 		// An XML element with attributes has its text in #text.
-		if !slices.ContainsFunc(v.Keys(), isElementName) {
+		if !hasElements(v) {
 			return TextOf(v.Get("#text"), label)
 		}
 		found = reject.Phrase{"the fields ", reject.Content(strings.Join(v.Keys()[:min(v.Len(), maxCitedFields)], ", "))}
@@ -39,6 +39,14 @@ func TextOf(v any, label string) (string, error) {
 		return "", notSingle.New("found", found)
 	}
 	return "", fieldNotSingle.New("field", label, "found", found)
+}
+
+// hasElements ignores the fields that steps have added to a single value.
+func hasElements(o *value.Object) bool {
+	return slices.ContainsFunc(o.Keys(), func(name string) bool {
+		isAdded := strings.HasPrefix(name, "$") && o.Has("#text")
+		return isElementName(name) && !isAdded
+	})
 }
 
 func isElementName(name string) bool { return name == "" || name[0] != '@' && name[0] != '#' }

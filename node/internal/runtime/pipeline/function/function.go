@@ -5,6 +5,7 @@
 package function
 
 import (
+	"regexp"
 	"slices"
 
 	"signalbox.internal/node/internal/runtime/pipeline"
@@ -118,12 +119,12 @@ func (f *Function) Param(index int) Param { return f.Params[min(index, len(f.Par
 func (f *Function) Bind(verbatim bool) func(args []any, budget pipeline.Budget) (any, error) {
 	c := &call{}
 	return func(args []any, budget pipeline.Budget) (any, error) {
-		*c = call{args: args, verbatim: verbatim, budget: budget}
+		*c = call{args: args, verbatim: verbatim, budget: budget, pattern: c.pattern}
 		result, err := f.run(c)
 		if c.err != nil {
 			err = c.err
 		}
-		*c = call{}
+		*c = call{pattern: c.pattern}
 		if err != nil {
 			return nil, err
 		}
@@ -138,6 +139,8 @@ type call struct {
 	// budget is for a result that can be much larger than all arguments together. The caller checks any other.
 	budget pipeline.Budget
 	err    error
+
+	pattern *regexp.Regexp // the latest one, which remains for the next call
 }
 
 // fail records the first error.

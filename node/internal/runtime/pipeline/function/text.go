@@ -132,16 +132,10 @@ var textFunctions = []*Function{
 				return nil, nil
 			}
 			pieces := piecesOf(whole, c.untrimmed(c.arg(1)))
-			index := math.Trunc(c.index("split", 2))
-			if index < 0 {
-				index += float64(len(pieces))
-			}
-			if index < 0 || index >= float64(len(pieces)) {
-				return nil, nil
-			}
-			return c.result(value.Trim(pieces[int(index)])), nil
+			return c.result(value.Trim(pieceAt(pieces, c.index("split", 2)))), nil
 		},
 	},
+	extractFunction,
 	{
 		Name: "pad", Result: "text", Verbatim: true, KeepsPadding: true,
 		Params: []Param{
@@ -226,6 +220,17 @@ func (c *call) index(function string, argument int) float64 {
 	}
 	c.fail(invalidPosition.New("function", function, "value", position.cited()))
 	return 0
+}
+
+// pieceAt returns the piece with an index, which counts from the end if it is negative, or "".
+func pieceAt(pieces []string, index float64) string {
+	if index = math.Trunc(index); index < 0 {
+		index += float64(len(pieces))
+	}
+	if index < 0 || index >= float64(len(pieces)) {
+		return ""
+	}
+	return pieces[int(index)]
 }
 
 // offsetOf returns the bytes before the character with an index, which counts from the end if it is negative.

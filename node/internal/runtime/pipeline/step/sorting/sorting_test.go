@@ -19,7 +19,8 @@ func TestSort(t *testing.T) {
 		"text":       {[]Key{{Type: "text"}}, numbers, `["a","d","c","b","e"]`},
 		"instants": {
 			[]Key{{Type: "datetime"}},
-			[]any{row("a", "2027-03-01T09:30:00Z"), row("b", "2027-03-01T10:00:00+01:00")}, `["b","a"]`,
+			[]any{row("a", "2027-03-01T09:30:00Z"), row("b", "2027-03-01T10:00:00+01:00")},
+			`["b","a"]`,
 		},
 		"second key": {
 			[]Key{{Type: "text"}, {Type: "integer", Descending: true}},

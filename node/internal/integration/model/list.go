@@ -1,0 +1,14 @@
+package model
+
+// List adds the elements of a list that meet a condition, in an order, as $NAME[]. With Pick, it adds one as $NAME.
+type List struct {
+	From  string     `json:"from" holds:"path"`
+	Where *Condition `json:"where,omitempty"`
+	Sort  []Sort     `json:"sort,omitempty"`
+
+	Pick      string `json:"pick,omitempty"`       // only, which rejects a record with several; first or last
+	OnMissing string `json:"on_missing,omitempty"` // with Pick: reject (the default), skip or empty
+}
+
+// IndexField is the position of an element in its list, from 1.
+const IndexField = "$index"

@@ -1,0 +1,14 @@
+version: 1
+name: lists
+source:
+  channel: {transport: file, connection: inbox}
+  format: jsonl
+steps:
+  - changed: {key: [id]}
+  - name: gift
+    list: {from: "attributes[]", where: {field: "attributes[].name", is: equal, value: gift}, pick: only}
+targets:
+  - name: api
+    connection: api
+    http: {method: POST, path: /r}
+    fields: [{to: json.id, value: id}, {to: json.gift, value: $gift.value}]

@@ -1,0 +1,20 @@
+version: 1
+name: lists
+source:
+  channel: {transport: file, connection: inbox}
+  format: jsonl
+steps:
+  - name: gift
+    list: {from: "attributes[]", where: {field: "attributes[].name", is: equal, value: gift}, pick: only, on_missing: empty}
+  - name: shop
+    list: {from: attributes, where: {field: "attributes[].name", is: equal, value: shop}, pick: last}
+  - name: paid
+    list: {from: "attributes[]", where: {field: "attributes[].name", is: equal, value: paid}, pick: first, on_missing: skip}
+targets:
+  - name: api
+    connection: api
+    http: {method: POST, path: /r}
+    fields:
+      - {to: json.id, value: id}
+      - {to: json.gift, value: $gift.value}
+      - {to: json.shop, value: $shop.value}
