@@ -6096,6 +6096,12 @@ export interface IntegrationProblem {
   warning?: boolean;
 }
 
+/** Reply is the response to the HTTP request that has started the run. Its fields are below json, xml, text or headers. */
+export interface IntegrationReply {
+  /** default: 200 */
+  status?: number;
+}
+
 /** Sort is one criterion by which the elements of a list are ordered. Later ones decide between equal elements. */
 export interface IntegrationSort {
   field: string;
@@ -6103,12 +6109,6 @@ export interface IntegrationSort {
   descending?: boolean;
   /** default: the field's, if that is known */
   type?: string;
-}
-
-/** Reply is the response to the HTTP request that has started the run. Its fields are below json, xml, text or headers. */
-export interface IntegrationReply {
-  /** default: 200 */
-  status?: number;
 }
 
 /** Stage lists what a step or a target can refer to. */

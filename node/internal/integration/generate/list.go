@@ -83,14 +83,44 @@ func (g *generator) copiedElement(s scope, c listCopy) expr.Expr {
 		element = c.hl7.detach(element)
 	}
 	s.usage = &usage{}
-	for _, f := range g.fieldsBelow(c.from) {
+	return g.withComputedStates(s, c.from, element)
+}
+
+// withComputedStates adds the states to the current element of a list, and to the elements of its inner lists.
+func (g *generator) withComputedStates(s scope, list model.Path, element expr.Expr) expr.Expr {
+	isDone := map[string]bool{}
+	for _, f := range g.fieldsBelow(list) {
 		_, isComputed := g.computeStepOf(f)
-		if isComputed && len(f) == len(c.from)+1 {
+		switch lists := listsOf(f[len(list):]); {
+		case !isComputed:
+		case len(f) == len(list)+1:
 			name := f[len(f)-1].Name
 			element = withState(element, name, s.item().Member(name).Or(g.pathState(s, f.String())))
+		case len(lists) > 0 && !isDone[lists[0].String()]:
+			isDone[lists[0].String()] = true
+			inner := slices.Concat(list, lists[0])
+			elements := g.repeat(s, loop{list: inner}, func(s scope) expr.Expr { return g.withComputedStates(s, inner, s.item()) })
+			element = withElements(element, lists[0], elements)
 		}
 	}
 	return element
+}
+
+// withElements replaces the elements of an inner list, if the element has that.
+func withElements(element expr.Expr, inner model.Path, elements expr.Expr) expr.Expr {
+	return expr.Call(named("withElements", inner.String()), func(args []any) (any, error) {
+		return replaceList(args[0], inner[:len(inner)-1], args[1]), nil
+	}, element, elements)
+}
+
+func replaceList(v any, at model.Path, elements any) any {
+	if _, isList := v.([]any); isList && len(at) == 0 {
+		return elements
+	}
+	if len(at) == 0 || value.Get(v, at[0].Name) == nil {
+		return v
+	}
+	return value.AsObject(v).With(at[0].Name, replaceList(value.Get(v, at[0].Name), at[1:], elements))
 }
 
 // withState sets a field of an element if that is absent.
