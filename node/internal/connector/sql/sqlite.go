@@ -33,7 +33,7 @@ func pragmaDefaults() [][2]string {
 		{"foreign_keys", "on"},
 		// A batch of 1,000 scattered rows changes about 1,500 pages. They fit the cache, and several batches share a checkpoint.
 		{"cache_size", "-8192"}, // KiB
-		{"wal_autocheckpoint", "10000"},
+		{"wal_autocheckpoint", "4000"},
 	}
 }
 
@@ -62,7 +62,6 @@ func openSQLite(cfg sqlConfig) (connectFunc, dialect, error) {
 		return nil, dialect{}, fmt.Errorf("resolve the data folder: %w", err)
 	}
 	query.Set("modeof", path) // the write-ahead log gets the file's mode
-	query.Set("vfs", bufferedVFS())
 	private := []string{path}
 	if slices.Contains(query["_pragma"], "journal_mode(wal)") {
 		private = append(private, path+"-shm")

@@ -140,9 +140,6 @@ func (c *sqliteSession) ExecContext(ctx context.Context, text string, args []dri
 		return nil, err
 	}
 	raw := c.Raw()
-	if text == "COMMIT" {
-		defer bufferCommit(raw)()
-	}
 	raw.SetLastInsertRowID(0)
 	if err := s.Exec(); err != nil {
 		_ = end() // it says the same
