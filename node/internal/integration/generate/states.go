@@ -78,12 +78,15 @@ func (g *generator) pathState(s scope, text string) expr.Expr {
 	s = g.withParentSegment(s, text)
 	from, rest := g.locate(s, p)
 	step, isComputed := g.computeStepOf(p)
+	_, wasComputed := g.computeStepOf(g.original(p))
 	isHL7 := g.m.Source.Format == "hl7" && !strings.Contains(g.withinRow(p).String(), "$")
 	switch {
 	case listsOf(rest) != nil:
 		return g.listState(s, p)
 	case isComputed && len(rest) > 0:
 		return g.callStepState(s, step, p, access(from, rest[:len(rest)-1]))
+	case wasComputed && len(rest) > 0: // a copy has its state, whose null stateAt would take for a lookup without a match
+		return access(from, rest[:len(rest)-1]).Member(rest[len(rest)-1].Name)
 	case isHL7 && isRepetition(p[:len(p)-len(rest)]):
 		return hl7State(from, repetitionPath(from, rest))
 	case isHL7 && len(rest) == 1:

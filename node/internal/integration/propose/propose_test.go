@@ -101,12 +101,12 @@ func TestLines(t *testing.T) {
 
 func TestFields(t *testing.T) {
 	for _, c := range []struct{ format, records, want string }{
-		{"csv", `{"zip":"53111","version":"1.5","a":"4922812345","b":"007","paid":"81"},{"$unparsed":"x"}`, "[{zip text false } {version text false } {a text false } {b text false } {paid decimal false }]"},
-		{"json", `{"orderId":1,"a.b":true,"c":null,"d":"2027-03-01"},{"orderId":2,"c":{"e":"10:00"},"d":"2027-03-01T10:00:00Z"}`, `[{orderId integer false } {a\.b boolean true } {c.e time false } {d datetime false }]`},
-		{"xml", `{"l":{"p":"1"}},{"l":[{"p":{"@c":"EUR","#text":"2"}}]}`, "[{l[].p decimal false } {l[].p.@c text true }]"},
+		{"csv", `{"zip":"53111","version":"1.5","a":"4922812345","b":"007","paid":"81"},{"$unparsed":"x"}`, "[{zip text false  } {version text false  } {a text false  } {b text false  } {paid decimal false  }]"},
+		{"json", `{"orderId":1,"a.b":true,"c":null,"d":"2027-03-01"},{"orderId":2,"c":{"e":"10:00"},"d":"2027-03-01T10:00:00Z"}`, `[{orderId integer false  } {a\.b boolean true  } {c.e time false  } {d datetime false  }]`},
+		{"xml", `{"l":{"p":"1"}},{"l":[{"p":{"@c":"EUR","#text":"2"}}]}`, "[{l[].p decimal false  } {l[].p.@c text true  }]"},
 		{
 			"hl7", `{"segments":[{"MSH":{"1":"|","7":"202703011000","10":"202703011000"}},{"PID":{"3":{"repeat":[["1","","H"],"2"]},"7":"19800102"}},{"PID":{"1":"2"}}]}`,
-			`[{MSH-7 datetime false } {MSH-10 text false } {PID[].PID-3\.1 text false } {PID[].PID-3\.3 text false } {PID[].PID-7 date false } {PID[].PID-1 text false }]`,
+			`[{MSH-7 datetime false  } {MSH-10 text false  } {PID[].PID-3\.1 text false  } {PID[].PID-3\.3 text false  } {PID[].PID-7 date false  } {PID[].PID-1 text false  }]`,
 		},
 	} {
 		expect(t, c.format, analyze(t, c.format, c.records).Fields, c.want)
@@ -227,11 +227,11 @@ func TestRenameInSteps(t *testing.T) {
 
 func TestNumbersInStrings(t *testing.T) {
 	const record = `{"a":"101","b":"12.50","c":1.5}`
-	expect(t, "json", analyze(t, "json", record).Fields, "[{a text false } {b text false } {c decimal false }]")
+	expect(t, "json", analyze(t, "json", record).Fields, "[{a text false  } {b text false  } {c decimal false  }]")
 	rows, err := propose.Analyze([]json.RawMessage{[]byte(record)}, model.Source{Query: &model.Query{}})
-	expect(t, "query", []any{rows.Fields, err}, "[[{a text false } {b decimal false } {c decimal false }] <nil>]")
+	expect(t, "query", []any{rows.Fields, err}, "[[{a text false  } {b decimal false  } {c decimal false  }] <nil>]")
 	cells := analyze(t, "xlsx", `{"sku":101,"price":1.25},{"sku":102,"price":1.125}`)
-	expect(t, "xlsx", []any{cells.Fields, cells.Decimal, cells.AmbiguousDecimal}, "[[{sku text false } {price decimal false }]  false]")
+	expect(t, "xlsx", []any{cells.Fields, cells.Decimal, cells.AmbiguousDecimal}, "[[{sku text false  } {price decimal false  }]  false]")
 }
 
 func TestSelectRecords(t *testing.T) {

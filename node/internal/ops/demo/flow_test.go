@@ -7,6 +7,7 @@ import (
 	"io"
 	"io/fs"
 	"log/slog"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
@@ -16,6 +17,8 @@ import (
 	"testing"
 
 	"signalbox.internal/node/internal/connector/all"
+	"signalbox.internal/node/internal/integration/effective"
+	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/ops/demo"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/runtime/engine/quickjs"
@@ -97,7 +100,7 @@ func snapshot(t *testing.T, partnerURL string, sealer *security.Sealer) *odb.Sna
 // deployAll puts every package into force, each service with its answers checked.
 func deployAll(t *testing.T, registry *service.Registry, log *slog.Logger) {
 	t.Helper()
-	engine, err := quickjs.New(quickjs.Config{Log: log})
+	engine, err := quickjs.New(quickjs.Config{Log: log, Models: generate.Load})
 	must(t, err)
 	t.Cleanup(engine.Close)
 	var bindings []service.Binding
@@ -122,6 +125,7 @@ func sources(t *testing.T) []quickjs.Source {
 	var out []quickjs.Source
 	for _, p := range pkgs {
 		src := quickjs.Source{Name: p.Name, Hash: p.Name, Files: p.Files}
+		maps.Copy(src.Files, effective.Code(p.Files).Files) // as a node compiles an integration
 		if p.Name == "orders" {
 			src.Settings = json.RawMessage(`{"database":"demo.db","partner":"demo.partner"}`)
 		}

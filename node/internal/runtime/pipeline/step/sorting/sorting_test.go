@@ -24,7 +24,8 @@ func TestSort(t *testing.T) {
 		},
 		"second key": {
 			[]Key{{Type: "text"}, {Type: "integer", Descending: true}},
-			[]any{row("a", "y", "1"), row("b", "x", "2"), row("c", "x", "11")}, `["c","b","a"]`,
+			[]any{row("a", "y", "1"), row("b", "x", "2"), row("c", "x", "11")},
+			`["c","b","a"]`,
 		},
 		"no elements": {[]Key{{Type: "text"}}, nil, `[]`},
 	} {

@@ -3,6 +3,7 @@ name: boxes
 source:
   channel: {transport: file, connection: inbox}
   format: json
+  fields: [{path: "boxes[].content.lines[].note", optional: true}]
 steps:
   - {name: label, each: "boxes[].content.lines[]", compute: {op: upper, args: [{from: "boxes[].content.lines[].note"}]}}
   - {name: sorted, list: {from: "boxes[]", sort: [{field: "boxes[].number", type: integer}]}}

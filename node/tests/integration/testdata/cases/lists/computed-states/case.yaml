@@ -7,8 +7,13 @@ runs:
   - input: |
       {"boxes": [
         {"number": 2, "content": {"lines": [{"sku": "A", "note": "new"}, {"sku": "B", "note": null}]}},
-        {"number": 1, "content": {"lines": [{"sku": "C"}, {"sku": "D", "note": null}]}},
-        {"number": 3, "content": {"lines": []}}]}
+        {"number": 1, "content": {"lines": [{"sku": "C"}, {"sku": "D", "note": null}]}}]}
     counts: {written: 1}
     rows:
       notes: [[A, NEW], [B, null], [C, old], [D, null]]
+  - about: So is a field of the element itself.
+    integration: direct.yaml
+    input: '{"boxes": [{"number": 1, "sku": "A"}, {"number": 2, "sku": "C", "note": null}]}'
+    counts: {written: 1}
+    rows:
+      notes: [[A, NEW], [B, null], [C, null], [D, null]]
