@@ -23,13 +23,6 @@ type expressionLimit struct {
 	failure *service.Error
 }
 
-// limitExpressions replaces the task's context with one that an endless expression ends. Call release after the call.
-func (t *task) limitExpressions() (release func()) {
-	t.expression = &expressionLimit{limit: t.module.engine.cfg.LoadTimeout}
-	t.ctx, t.expression.cancel = context.WithCancel(t.ctx)
-	return t.expression.cancel
-}
-
 // BeginExpression implements [script.Host].
 func (t *task) BeginExpression(at string, line int) {
 	l := t.expression

@@ -101,10 +101,13 @@ func (s *deployed) Handle(ctx context.Context, c *service.Call) ([]byte, error) 
 		return nil, err
 	}
 	if s.module.program.hasModel {
-		defer t.limitExpressions()()
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithCancel(ctx)
+		defer cancel()
+		t.ctx, t.expression = ctx, &expressionLimit{limit: s.module.engine.cfg.LoadTimeout, cancel: cancel}
 	}
 	var answer string
-	err = m.do(t.ctx, func() (err error) {
+	err = m.do(ctx, func() (err error) {
 		answer, err = t.run(m)
 		return err
 	})
@@ -121,7 +124,7 @@ func (s *deployed) Handle(ctx context.Context, c *service.Call) ([]byte, error) 
 	}()
 	out, failure := t.outcome(answer, err)
 	m.served++
-	if !t.spoilt && t.ctx.Err() == nil && m.served < s.module.engine.cfg.RecycleAfter {
+	if !t.spoilt && ctx.Err() == nil && m.served < s.module.engine.cfg.RecycleAfter {
 		kept = true
 		s.module.pool.put(m)
 	}
