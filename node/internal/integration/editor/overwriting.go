@@ -16,19 +16,12 @@ func (d *describer) uniqueKeys(t *model.Target) [][]string {
 	if !isNew || d.out.Model.Source.Position == nil || t.Each != "" {
 		return d.out.Keys
 	}
-	var named [][]string
 	for _, f := range t.Fields {
-		switch name := columnName(f); {
-		case strings.EqualFold(name, "id"):
+		if name := columnName(f); strings.EqualFold(name, "id") { // several records can share a code or a number
 			return [][]string{{name}}
-		case identifyingName.MatchString(name):
-			named = append(named, []string{name})
 		}
 	}
-	if len(named) != 1 {
-		return nil
-	}
-	return named
+	return nil
 }
 
 // proposeReplace lets a table of lines replace those of its record, by the columns that have the key of the header.

@@ -25,7 +25,7 @@ func TestProposedTablesAddNoRowsAgain(t *testing.T) {
 		want    string
 	}{
 		"changed records":       {model.Source{Fields: flat, Position: position}, []model.Target{newTable("")}, "upsert [id]"},
-		"without an ID":         {model.Source{Fields: flat[2:], Position: position}, []model.Target{newTable("")}, "insert []"},
+		"without an ID":         {model.Source{Fields: flat[1:], Position: position}, []model.Target{newTable("")}, "insert []"},
 		"without a position":    {model.Source{Fields: flat}, []model.Target{newTable("")}, "insert []"},
 		"lines of a header":     {model.Source{Fields: nested}, []model.Target{header, newTable("taxes[]")}, "replace [id]"},
 		"lines without headers": {model.Source{Fields: nested}, []model.Target{newTable("taxes[]")}, "insert []"},
