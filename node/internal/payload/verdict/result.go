@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"regexp"
+	"slices"
 )
 
 var (
@@ -34,10 +35,20 @@ func resultOf(body []byte) result {
 		r.text, r.hasNotices = trimmed(phpNotice.ReplaceAll(r.text, nil)), true
 		r.document = parse(r.text)
 	}
-	if r.root == nil && jsonStart.Match(r.text) { // bulk APIs return a line for each record
-		r.root = parse([]byte("[" + string(bytes.ReplaceAll(r.text, []byte("\n"), []byte(","))) + "]")).root
+	if r.root == nil && jsonStart.Match(r.text) {
+		r.root = parse(ListOfLines(r.text)).root
 	}
 	return r
+}
+
+// ListOfLines returns JSON Lines as a JSON list, or nil for any other text. Bulk APIs return a line for each record.
+func ListOfLines(text []byte) []byte {
+	lines := bytes.Split(trimmed(text), []byte("\n"))
+	list := slices.Concat([]byte("["), bytes.Join(lines, []byte(",")), []byte("]"))
+	if len(lines) == 1 || !json.Valid(list) {
+		return nil
+	}
+	return list
 }
 
 // flaw returns why the body cannot show the outcome of its request, to complete "the response is". It is empty otherwise.

@@ -2,9 +2,7 @@ package http
 
 import (
 	"net/http"
-	"regexp"
 	"slices"
-	"strings"
 
 	"signalbox.internal/node/internal/payload/verdict"
 	"signalbox.internal/node/internal/runtime/pipeline"
@@ -17,9 +15,6 @@ import (
 // This file derives the outcome of each member from the response to its batch.
 
 const checkFirst = "; check the remote system before you resend the record"
-
-// lineBetweenObjects occurs in JSON Lines, but not in JSON.
-var lineBetweenObjects = regexp.MustCompile(`\}\r?\n\{`)
 
 var (
 	noResults = reject.Reason{
@@ -99,8 +94,8 @@ func (b *batchResponse) readBody() error {
 	if v.Cause == verdict.Rejected && readable.Status/100 == 4 {
 		b.refusal, err, readable.Status = reject.As(err), nil, http.StatusOK
 	}
-	if lines := strings.TrimSpace(readable.Text); v.Document == "" && lineBetweenObjects.MatchString(lines) {
-		v.Document = "[" + lineBetweenObjects.ReplaceAllString(lines, "},{") + "]"
+	if v.Document == "" {
+		v.Document = string(verdict.ListOfLines([]byte(readable.Text)))
 	}
 	b.fields = fieldsOf(&readable, v.Document).Without("$status", "$location", "$location_id")
 	return err
