@@ -292,3 +292,22 @@ func TestEditorLoadsOnlyWhatIsNew(t *testing.T) {
 	renamed := d.analyze(integrationapi.Sample{}, map[string]string{"modified": "changed", "id": "number"})
 	d.has(renamed.Model, `"field":"changed"`, `{"to":"contact","value":{"from":"number"}}`)
 }
+
+func TestSaveWarnsOfPosition(t *testing.T) {
+	t.Parallel()
+	s := newSite(t)
+	s.deployPosition()
+	for want, edit := range map[string]func(*model.Model){
+		"":                                func(m *model.Model) { m.Source.Position.Overlap = "100" },
+		"belongs to the former field":     func(m *model.Model) { m.Source.Position.Field = "qty" },
+		"applies only to new records; to": func(m *model.Model) { m.Targets[0].HTTP.Path = "/other" },
+	} {
+		opened := kittest.Must(s.API.Call(t.Context(), integrationapi.OpenIntegration, wire.Name{Name: s.name}))(t)
+		edit(&opened.Model)
+		request := integrationapi.SaveRequest{Model: opened.Model, Base: opened.Base, DryRun: true}
+		got := strings.Join(kittest.Must(s.API.Call(t.Context(), integrationapi.SaveIntegration, wire.WithBody(request)))(t).Warnings, "; ")
+		if !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("the warnings are %q, want %q", got, want)
+		}
+	}
+}

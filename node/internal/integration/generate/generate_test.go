@@ -189,6 +189,8 @@ func TestProblems(t *testing.T) {
 		{to("file: {name: a, format: bytes}"), "targets.0.file.format bytes"},
 		{table("mode: upsert, key: b, on_empty: erase", "{to: a, value: a}"), "targets.0.sql.key field_unmapped"},
 		{table("mode: update, key: a, on_empty: retain", "[{to: a, value: a}, {to: b, value: b}, {to: c, needed: true}]"), ""},
+		{source + "targets: [{name: h, connection: c, sql: {driver: postgres, table: h, mode: upsert, key: a}, fields: {to: a, value: a}}, " +
+			"{name: l, connection: c, each: 'l[]', sql: {driver: postgres, table: l, mode: insert}, fields: {to: a, value: a}}]", "targets.1.sql.mode insert_of_lines warning"},
 		{table("mode: upsert, key: a", "{to: a, value: a, declared: tsvector}"), "targets.0.fields.0 column_unknown warning"},
 		{table("mode: upsert, key: a", "{to: a, value: a, type: text, declared: integer}"), "targets.0.fields.0 column_type_differs warning"},
 	} {

@@ -21,7 +21,7 @@ const (
 // rowCounts are numbers of rows, by the ID of a table.
 type rowCounts map[string]int64
 
-// mirrorState is what the runs of an integration with a mirrored table know of each other.
+// mirrorState is what the runs of an integration know of each other. All but Ends and Pairs concern its mirrored tables.
 type mirrorState struct {
 	Latest   mirrorInput  `json:"latest,omitzero"`
 	Question *question    `json:"question,omitempty"` // of the latest run
