@@ -99,7 +99,7 @@ func (s *ChannelSpec) validateRecords(f *Faults) {
 	case s.Body != "fixed" && s.File.BytePositions:
 		f.Add("/file/byte_positions", "requires body=fixed")
 	}
-	if s.File.Batch > 0 && !slices.Contains([]string{"auto", "csv", "json", "jsonl", "xml", "xlsx", "fixed", "lines", "hl7"}, s.Body) {
-		f.Add("/file/batch", "cannot be used with body=%s; use auto, csv, json, jsonl, xml, xlsx, fixed, lines or hl7", s.Body)
+	if s.File.Batch > 0 && !slices.Contains([]string{"auto", "csv", "json", "jsonl", "xml", "xlsx", "fixed", "lines", "hl7", "edifact", "x12"}, s.Body) {
+		f.Add("/file/batch", "cannot be used with body=%s; use auto, csv, json, jsonl, xml, xlsx, fixed, lines, hl7, edifact or x12", s.Body)
 	}
 }

@@ -6,27 +6,30 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/payload/records"
+	"signalbox.internal/node/library/edi"
 	"signalbox.internal/node/library/shape"
 )
 
 // The values of a channel's body setting.
 const (
-	Auto   = "auto"
-	JSON   = "json"
-	XML    = "xml"
-	Form   = "form"
-	CSV    = "csv"
-	Text   = "text"
-	Binary = "binary"
-	JSONL  = "jsonl"
-	Lines  = "lines"
-	Fixed  = "fixed"
-	XLSX   = "xlsx"
-	Blob   = "blob"
-	SOAP   = "soap" // converted by package soap
-	HL7    = "hl7"
-	MCP    = "mcp" // handled by package traffic/mcp
-	None   = "none"
+	Auto    = "auto"
+	JSON    = "json"
+	XML     = "xml"
+	Form    = "form"
+	CSV     = "csv"
+	Text    = "text"
+	Binary  = "binary"
+	JSONL   = "jsonl"
+	Lines   = "lines"
+	Fixed   = "fixed"
+	XLSX    = "xlsx"
+	Blob    = "blob"
+	SOAP    = "soap" // converted by package soap
+	HL7     = "hl7"
+	EDIFACT = edi.EDIFACT
+	X12     = edi.X12
+	MCP     = "mcp" // handled by package traffic/mcp
+	None    = "none"
 )
 
 // Format describes one value of a channel's body setting.
@@ -131,6 +134,8 @@ var Formats = []*Format{
 		Format: records.Format{Name: HL7, Read: records.ReadHL7, Verify: records.VerifyHL7}, Types: []string{"x-application/hl7-v2+er7"}, AnyType: true,
 		Parse: readHL7, Memory: (*Rules).hl7Memory, Schema: SchemaText, Typed: true,
 	},
+	{Format: records.EDI(EDIFACT), Types: []string{"application/edifact"}, AnyType: true, Memory: (*Rules).ediMemory, Schema: SchemaText, Typed: true},
+	{Format: records.EDI(X12), Types: []string{"application/edi-x12"}, AnyType: true, Memory: (*Rules).ediMemory, Schema: SchemaText, Typed: true},
 	{Format: records.Format{Name: SOAP}, Types: []string{"text/xml", "application/soap+xml", "multipart/related"}},
 	{Format: records.Format{Name: MCP}},
 	{Format: records.Format{Name: Blob}},

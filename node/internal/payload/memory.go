@@ -102,6 +102,12 @@ func (r *Rules) fixedMemory(body []byte) int64 {
 	return r.tableMemory(size)
 }
 
+// ediMemory assumes short segments and values, because each interchange declares its own separators.
+func (r *Rules) ediMemory(body []byte) int64 {
+	size := int64(len(body))
+	return r.tableMemory(tableSize{text: size, rows: size / 16, fields: size / 4, names: 2 * size})
+}
+
 func (r *Rules) sheetMemory(f *Format, body []byte, m Media) (int64, error) {
 	reader, release, err := r.openList(f, body, m)
 	if err != nil {

@@ -8,6 +8,8 @@ type Outline struct {
 	Text    []byte // complete once the reader has returned io.EOF
 	Omitted int    // the number of records that Text lacks
 
+	OmitsFirst bool // Text lacks the first record too
+
 	hasRecord bool
 }
 
@@ -23,7 +25,7 @@ func (o *Outline) add(text []byte) {
 func (o *Outline) addRecord(text []byte) {
 	switch {
 	case o == nil, o.IsFull():
-	case o.hasRecord:
+	case o.hasRecord, o.OmitsFirst:
 		o.Text = bytes.TrimRight(o.Text, ", \t\r\n") // the separator
 		o.Omitted++
 	default:

@@ -1,6 +1,6 @@
 // Package records reads the records of a file one at a time, in bounded memory: CSV, JSON Lines,
-// a JSON array, repeated XML elements, fixed-width text, plain lines, HL7 and xlsx, also inside gzip
-// or zip.
+// a JSON array, repeated XML elements, fixed-width text, plain lines, HL7, EDI and xlsx, also inside
+// gzip or zip.
 //
 // It does not convert or validate values; package payload does that.
 package records
@@ -32,6 +32,9 @@ type Record struct {
 	// Value is a *library.Object, *TextRow, []any, []string, string, hl7.Message or [JSONText]; nil if Err is set.
 	Value any
 	Err   error // why the record cannot be read; the records after it can
+
+	// Identity is set by a reader of another package, whose Value is ready for use. It is equal for equal records.
+	Identity string
 
 	Message int // the number of an HL7 message in its document, from 1
 

@@ -29,14 +29,16 @@ func (f *File) EndsLine() bool {
 
 // MayBeCut reports whether the last record of the current document would also be valid if its end were missing.
 func (f *File) MayBeCut(last Record) bool {
-	r, ok := f.reader.(interface{ mayBeCut(line string) bool })
-	return ok && last.Err == nil && r.mayBeCut(last.Raw)
+	r, ok := f.reader.(interface{ MayBeCut(line string) bool })
+	return ok && last.Err == nil && r.MayBeCut(last.Raw)
 }
 
-func (table) mayBeCut(line string) bool {
+// MayBeCut implements [File.MayBeCut].
+func (table) MayBeCut(line string) bool {
 	return !strings.HasSuffix(line, `"`) || strings.Count(line, `"`)%2 == 1
 }
 
-func (l *lines) mayBeCut(line string) bool { return l.isWhole == nil || !l.isWhole(line) }
+// MayBeCut implements [File.MayBeCut].
+func (l *lines) MayBeCut(line string) bool { return l.isWhole == nil || !l.isWhole(line) }
 
 func (f *fixed) hasFullWidth(line string) bool { return f.length([]byte(line)) >= f.end }

@@ -108,7 +108,11 @@ func (s *sheetWriter) addRow(cells []Cell) error {
 
 // addValue completes a cell element that ends after the reference.
 func (s *sheetWriter) addValue(i int, cell Cell) error {
-	column, textStyle := s.column(i), s.styles.byFormat[textFormat]
+	styles := s.styles.byFormat
+	if s.table.IsBold != nil && s.table.IsBold() {
+		styles = s.styles.bold
+	}
+	column, textStyle := s.column(i), styles[textFormat]
 	if s.table.Header && s.row == 1 {
 		column, textStyle = Column{}, s.styles.header
 	}
@@ -122,7 +126,7 @@ func (s *sheetWriter) addValue(i int, cell Cell) error {
 	}
 	if value, format, ok := numeric(cell, column.Type, s.table.Comma); ok {
 		format = cmp.Or(column.Format, format)
-		s.add(`" s="`, strconv.Itoa(s.styles.byFormat[format]), `"><v>`, value, "</v></c>")
+		s.add(`" s="`, strconv.Itoa(styles[format]), `"><v>`, value, "</v></c>")
 		// A number that does not fit is shown as ###, so allow for grouping and symbols.
 		s.widths[i] = max(s.widths[i], len(format), min(len(cell.Text), len(dateTimeFormat))+len(column.Format)/2)
 		return nil

@@ -38,6 +38,8 @@ type Table struct {
 
 	// Rows is iterated once. A row may be longer or shorter than Columns.
 	Rows iter.Seq2[[]Cell, error]
+	// IsBold, if set, reports whether the latest of Rows is bold.
+	IsBold func() bool
 }
 
 // Column describes how the values of a column are written.
@@ -167,6 +169,9 @@ func sheetNames(tables []Table) []string {
 	return names
 }
 
+// IsSheetName reports whether [Write] uses a name as it is.
+func IsSheetName(name string) bool { return sheetNames([]Table{{Name: name}})[0] == name }
+
 func foldName(name string) string { return strings.ToLower(strings.ToUpper(name)) }
 
 // shorten returns the longest prefix of text that has at most limit UTF-16 code units.
@@ -194,6 +199,7 @@ const (
 type styles struct {
 	header   int
 	byFormat map[string]int // the empty format is style 0
+	bold     map[string]int // likewise; nil unless a table needs it
 }
 
 func addStyles(book *excelize.File, tables []Table) (styles, error) {
@@ -220,9 +226,16 @@ func addStyles(book *excelize.File, tables []Table) (styles, error) {
 		return id
 	}
 	s := styles{byFormat: map[string]int{textFormat: add(excelize.Style{NumFmt: builtinText})}}
-	s.header = add(excelize.Style{NumFmt: builtinText, Font: &excelize.Font{Bold: true, Family: "Calibri", Size: 11}})
+	bold := &excelize.Font{Bold: true, Family: "Calibri", Size: 11}
+	s.header = add(excelize.Style{NumFmt: builtinText, Font: bold})
 	for _, format := range formats {
 		s.byFormat[format] = add(excelize.Style{CustomNumFmt: &format})
+	}
+	if slices.ContainsFunc(tables, func(t Table) bool { return t.IsBold != nil }) {
+		s.bold = map[string]int{"": add(excelize.Style{Font: bold}), textFormat: s.header}
+		for _, format := range formats {
+			s.bold[format] = add(excelize.Style{CustomNumFmt: &format, Font: bold})
+		}
 	}
 	return s, errors.Join(errs...)
 }
