@@ -84,7 +84,7 @@ func (g *generator) laterReads(at comparedStep) (reads []fieldRead) {
 			reads[i].path = g.withinRow(reads[i].path)
 		}
 	}
-	isLater := func(name string) bool { return strings.HasPrefix(name, "$") && !slices.Contains(at.added, name) }
+	isLater := func(name string) bool { return g.isAddedName(name) && !slices.Contains(at.added, name) }
 	return slices.DeleteFunc(reads, func(read fieldRead) bool {
 		return len(read.path) == 0 || slices.ContainsFunc(namesOf(read.path), isLater)
 	})

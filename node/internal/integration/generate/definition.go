@@ -49,7 +49,7 @@ func acceptedFormats(s model.Source) string {
 	case transport == "imap" && s.Attachments == "":
 		return "json, bytes"
 	case s.Job != nil:
-		return "csv, json, jsonl, xml, fixed, lines, hl7, text"
+		return "csv, json, jsonl, xml, fixed, lines, hl7, edifact, x12, text"
 	case among(transport, "file, imap, tcp"):
 		return strings.Replace(formats, "form, ", "", 1)
 	}
@@ -74,7 +74,7 @@ func bodyOf(s model.Source) string {
 		return format
 	case hasBlobs(s):
 		return "blob"
-	case among(format, "xlsx, bytes") || s.Charset != "" && transport != "tcp":
+	case among(format, "xlsx, bytes, edifact") || s.Charset != "" && transport != "tcp":
 		return "binary"
 	}
 	return "text"

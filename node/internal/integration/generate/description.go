@@ -16,6 +16,7 @@ type description struct {
 	Channel map[string]any `json:"channel"`
 	Job     map[string]any `json:"job"`
 
+	AllParents  bool         `json:"all_parents,omitempty"`
 	QueryRows   bool         `json:"query_rows,omitempty"`
 	Probe       bool         `json:"probe,omitempty"`
 	PastedQuery *model.Query `json:"pasted_query,omitempty"`
@@ -31,7 +32,7 @@ func describe(m model.Model, hasErrors bool) (string, error) {
 	m.Sample, m.Source.Channel, m.Source.Job = "", nil, nil
 	text, err := json.Marshal(description{
 		Model: m, Channel: s.Channel, Job: s.Job, QueryRows: s.QueryRows, Probe: s.Probe, PastedQuery: s.PastedQuery, HasErrors: hasErrors,
-		ProbesFile: lastLookupFile(m).Probe,
+		ProbesFile: lastLookupFile(m).Probe, AllParents: s.AllParents,
 	})
 	return string(text), err
 }
@@ -46,7 +47,7 @@ func Load(text string, evaluate pipeline.Evaluator) (pipeline.Program, error) {
 	}
 	s := &d.Model.Source
 	s.Channel, s.Job, s.QueryRows, s.Probe, s.PastedQuery = d.Channel, d.Job, d.QueryRows, d.Probe, d.PastedQuery
-	lastLookupFile(d.Model).Probe = d.ProbesFile
+	lastLookupFile(d.Model).Probe, s.AllParents = d.ProbesFile, d.AllParents
 	g := newGenerator(d.Model)
 	g.evaluate = evaluate
 	if d.HasErrors {

@@ -53,7 +53,7 @@ func (g *generator) checkFiles() {
 	s := g.m.Source
 	if Downloads(s) && !s.Probe {
 		g.onlyWith("source.request.paging", s.Request.Paging != nil, "format: json")
-		g.onlyWith("source.request.records", s.Request.Records != "" && !among(s.Format, "json, xml"), "format: json, xml")
+		g.onlyWith("source.request.records", s.Request.Records != "" && !among(s.Format, "json, xml") && g.lines == nil, "format: json, xml")
 	}
 	if unpacks(s) {
 		g.onlyWith("source.entries", transportOf(s) == "imap" && s.Attachments == "", "attachments")

@@ -53,7 +53,7 @@ func (g *generator) canFailBeforeSteps() bool {
 	if s.Format == "bytes" {
 		return s.Entries != ""
 	}
-	return transportOf(s) == "file" || s.Attachments != "" || s.Records != "" || among(s.Format, "csv, xlsx, fixed, jsonl, lines")
+	return transportOf(s) == "file" || s.Attachments != "" || s.Records != "" || among(s.Format, "csv, xlsx, fixed, jsonl, lines, edifact, x12")
 }
 
 func usesOnlyMetadata(c model.Condition) bool {

@@ -29,7 +29,9 @@ type origin struct {
 	isCopy   bool // it is the field of a step list
 }
 
-func (g *generator) isTable() bool { return isTableFormat(g.m.Source.Format) }
+func (g *generator) isTable() bool {
+	return isTableFormat(g.m.Source.Format) && len(g.m.Source.Layout) == 0
+}
 
 func (g *generator) declare(p model.Path, o origin) {
 	g.known[p.String()] = o
@@ -51,7 +53,7 @@ func (g *generator) declareSource() {
 	for i, f := range fields {
 		at := index("source.fields", i)
 		g.limit(at+".doc", len(f.Doc), maxDoc)
-		if p := g.fieldPath(at+".path", f.Path); p != nil {
+		if p := g.fieldPath(at+".path", f.Path); p != nil && (p.ParentDepth() <= len(g.parents) || namesParent(g.m)) {
 			o := operand{typ: cmp.Or(g.choice(at+".type", f.Type, types), "text"), notation: fromSource}
 			if isNumber(o.typ) && typesColumns {
 				o.notation = plain
@@ -97,14 +99,14 @@ func metaFields(s model.Source) []model.SourceField {
 }
 
 func (g *generator) recordStage() {
-	stage := model.Stage{Fields: slices.Concat(g.fields, metaFields(g.m.Source)), Lists: []string{}}
+	stage := model.Stage{Fields: slices.Concat(g.shortFields(g.fields), metaFields(g.m.Source)), Lists: []string{}}
 	seen := map[string]bool{}
 	if g.grouped {
 		stage.Lists, seen[rowsPath.String()] = []string{rowsPath.String()}, true
 	}
 	for _, f := range g.fields {
 		p, _ := model.ParsePath(f.Path) //nolint:errcheck // declare formatted it
-		for _, list := range mapped(listsOf(p), model.Path.String) {
+		for _, list := range mapped(listsOf(p), g.shortPath) {
 			if !seen[list] {
 				stage.Lists, seen[list] = append(stage.Lists, list), true
 			}
@@ -146,7 +148,7 @@ func (g *generator) fieldPath(at, text string) model.Path {
 	flat := g.isTable() || g.m.Source.Format == "hl7"
 	switch {
 	case !flat || rest == "" || rest[0] == '$':
-		return g.path(at, text)
+		return g.ediPath(at, g.path(at, text))
 	case inRows:
 		return child(rowsPath, columnName(rest))
 	}
@@ -155,7 +157,7 @@ func (g *generator) fieldPath(at, text string) model.Path {
 
 // listPath parses the optional path of a list, whose last brackets can be omitted.
 func (g *generator) listPath(at, text string) model.Path {
-	p := g.path(at, text)
+	p := g.ediPath(at, g.path(at, text))
 	if len(p) == 0 {
 		return nil
 	}
@@ -174,6 +176,7 @@ func (g *generator) listPath(at, text string) model.Path {
 func (g *generator) resolve(at string, p model.Path) origin {
 	g.noteResponse(at, p)
 	g.noteHeader(p)
+	g.noteParent(at, g.withinRow(p))
 	g.demand.named = append(g.demand.named, g.lineage(p)...)
 	g.demand.resolved = append(g.demand.resolved, fieldRead{path: p})
 	return g.originOf(at, g.describedBy(p))
@@ -209,9 +212,10 @@ func (g *generator) originOf(at string, p model.Path) origin {
 	switch {
 	case isParent:
 		return o
-	case slices.ContainsFunc(g.withinRow(p), func(s model.Segment) bool { return strings.HasPrefix(s.Name, "$") }):
+	case g.withinRow(p).ParentDepth() > len(g.parents) && !namesParent(g.m): // see [generator.noteParent]
+	case slices.ContainsFunc(namesOf(g.withinRow(p)), g.isAddedName):
 		g.fail(at, "field_unavailable", "path", text)
-	case g.sampled && g.m.Source.Format != "hl7":
+	case g.sampled && g.m.Source.Format != "hl7" && !g.isEDI():
 		g.warn(at, "field_unknown", "path", text)
 	}
 	o.optional = false

@@ -11,6 +11,8 @@ import (
 	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/layout"
+	"signalbox.internal/node/internal/runtime/pipeline/target/output"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
@@ -104,6 +106,10 @@ type generator struct {
 	grouped bool
 	sampled bool // source.fields lists more than the optional fields
 
+	parents   parents
+	lines     *layout.Layout        // of a source in fixed or csv
+	workbooks map[int][]output.Part // the parts so far, by the index of the last target that shares each
+
 	usesFileName bool // a value reads the name of the source's file
 
 	computeSteps   map[string]int // by the path of their field
@@ -137,7 +143,7 @@ type generator struct {
 func newGenerator(m model.Model) *generator {
 	g := &generator{m: m, anyValue: &valuesCheck{}, known: map[string]origin{}, report: report{problems: []model.Problem{}}}
 	g.computeSteps, g.onlyEmptySteps, g.computedStates = map[string]int{}, map[int]bool{}, map[int]expr.Expr{}
-	g.parameterNames = map[string][]string{}
+	g.parameterNames, g.workbooks = map[string][]string{}, map[int][]output.Part{}
 	g.limit("doc", len(m.Doc), maxDoc)
 	if m.Version != 0 {
 		g.choice("version", strconv.Itoa(m.Version), strconv.Itoa(model.Version))
@@ -149,7 +155,9 @@ func newGenerator(m model.Model) *generator {
 		g.m.Targets = m.Targets[:maxTargets]
 	}
 	g.checkReading()
+	g.parents = make(parents, parentLevels(g.m))
 	g.declareSource()
+	g.declareLayout()
 	return g
 }
 

@@ -25,7 +25,7 @@ func (g *generator) noteHeader(p model.Path) {
 	if i := slices.IndexFunc(p, func(s model.Segment) bool { return s.List }); i > 0 {
 		p = p[:i]
 	}
-	if _, isOfMembers := g.known[rowsPrefix+p[:1].String()]; isOfMembers || !strings.HasPrefix(p[0].Name, "$") {
+	if _, isOfMembers := g.known[rowsPrefix+p[:1].String()]; isOfMembers || !g.isAddedName(p[0].Name) {
 		g.demand.header = appendPath(g.demand.header, p)
 	}
 }
@@ -73,7 +73,7 @@ func (g *generator) headerFields(group model.Group) (fields []pipeline.HeaderFie
 // headerType returns the settings with which two notations of one value agree.
 func (g *generator) headerType(p model.Path) (typ string, converter *value.Object) {
 	field, isKnown := g.known[p.String()]
-	if !isKnown && !strings.HasPrefix(p[0].Name, "$") {
+	if !isKnown && !g.isAddedName(p[0].Name) {
 		field.notation = fromSource
 	}
 	if typ = widened(g.usedType(field.operand, p)); typ == "" {
@@ -109,5 +109,5 @@ func (g *generator) usedType(o operand, p model.Path) string {
 
 // quietPath is fieldPath for a text whose problems another part reports.
 func (g *generator) quietPath(text string) model.Path {
-	return (&generator{m: g.m, grouped: g.grouped, copies: g.copies}).fieldPath("", text)
+	return (&generator{m: g.m, grouped: g.grouped, copies: g.copies, known: g.known, lookups: g.lookups, responses: g.responses}).fieldPath("", text)
 }

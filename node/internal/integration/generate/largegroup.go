@@ -13,7 +13,7 @@ import (
 // mapsInParts reports whether a target writes one file or mail per group, in which each row depends on one member.
 // It requires the target's writer.
 func (g *generator) mapsInParts(t *target) bool {
-	hasAllRowsInOneFile := t.combined && (t.File != nil || t.Mail != nil)
+	hasAllRowsInOneFile := t.combined && (t.File != nil || t.Mail != nil) && !t.isShared
 	if !g.grouped || !hasAllRowsInOneFile || !hasPrefix(t.each.list, rowsPath) {
 		return false
 	}

@@ -2,7 +2,6 @@ package generate
 
 import (
 	"slices"
-	"strings"
 
 	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
@@ -27,20 +26,24 @@ func (c stepCompiler) list(l model.List) pipeline.Step {
 	}
 	copied := g.newCopy(root, from, l)
 	s := c.scope.outside(from)
-	elements := g.selectedElements(s, at, l, copied)
+	groups := g.newListGroups(at, l, &copied)
+	elements := g.selectedElements(s, at, l, copied, groups)
 	if copied.mayBeMissing && g.isAbsentIfEmpty(from) {
 		elements = expr.If(hasElements(g.repeat(s, loop{list: from}, func(scope) expr.Expr { return emptyState })), elements, expr.Absent)
 	}
 	elements = elements.After(mapped(g.xmlListCheck(s, from), expr.OncePerRecord)...)
 	o.Added = step.Added{Name: "$" + c.name, Value: expr.ItemFunc[any](g.withStepCheck(s, elements)), Each: g.stepList(c.each)}
 	o.From = from.String()
+	if groups != nil {
+		g.declareGroups(groups)
+	}
 	g.declareCopy(copied, g.errors > before)
 	return list.New(o)
 }
 
 func (g *generator) listOptions(at string, l model.List) list.Options {
 	g.onlyWith(at+".on_missing", l.OnMissing != "" && l.Pick == "", "pick")
-	g.onlyWith(at+".sort", len(l.Sort) > 0 && l.Pick == "only", "pick: first, last, or no pick")
+	g.onlyWith(at+".sort", len(l.Sort) > 0 && l.Pick == "only" && len(l.By)+len(l.Totals) == 0, "pick: first, last, or no pick")
 	return list.Options{
 		Pick:      g.choice(at+".pick", l.Pick, "only, first, last"),
 		OnMissing: g.choice(at+".on_missing", l.OnMissing, "reject, skip, empty"),
@@ -56,32 +59,45 @@ func (g *generator) checkListScope(at string, from, each model.Path) {
 	}
 }
 
-// selectedElements returns the elements that meet the condition, in their order. It is absent if their list is.
-func (g *generator) selectedElements(s scope, at string, l model.List, c listCopy) expr.Expr {
+// selectedElements returns the elements that meet the condition, in their order, or their groups. It is absent if their list is.
+func (g *generator) selectedElements(s scope, at string, l model.List, c listCopy, groups *listGroups) expr.Expr {
 	g.use(s, c.from, g.listOrigin(c.from))
 	each := loop{list: c.from}
 	if l.Where != nil {
 		each.filter = func(s scope) expr.Expr { return g.condition(s, at+".where", *l.Where) }
 	}
-	if len(l.Sort) == 0 {
-		elements := g.repeat(s, each, func(s scope) expr.Expr { return g.copiedElement(s, c) })
-		return g.unlessAbsent(s, c.from, elements, expr.Absent)
-	}
 	o := &order{at: at + ".sort", list: c.from, entries: l.Sort}
-	rows := g.repeat(s, each, func(s scope) expr.Expr { return g.sortRow(s, o, g.copiedElement(s, c)) })
-	return g.unlessAbsent(s, c.from, o.sorted(rows), expr.Absent)
+	elements := g.repeat(s, each, func(s scope) expr.Expr {
+		element := g.copiedElement(s, c)
+		if groups != nil {
+			element = g.groupRow(s, groups, c.from, element)
+		}
+		if len(l.Sort) > 0 {
+			return g.sortRow(s, o, element)
+		}
+		return element
+	})
+	if len(l.Sort) > 0 {
+		elements = o.sorted(elements)
+	}
+	if groups != nil {
+		elements = groups.combined(elements)
+	}
+	return g.unlessAbsent(s, c.from, elements, expr.Absent)
 }
 
-// isAbsentIfEmpty reports whether a list consists of XML elements or HL7 segments, which cannot state that there are none.
+// isAbsentIfEmpty reports whether a list consists of XML elements or of segments, which cannot state that there are none.
 func (g *generator) isAbsentIfEmpty(list model.Path) bool {
-	return among(g.m.Source.Format, "xml, hl7") && !strings.Contains(g.withinRow(g.original(list)).String(), "$")
+	return g.omitsEmptyLists() && !slices.ContainsFunc(namesOf(g.withinRow(g.original(list))), g.isAddedName)
 }
+
+func (g *generator) omitsEmptyLists() bool { return among(g.m.Source.Format, "xml, hl7") || g.isEDI() }
 
 // listOrigin says whether a record must have a list. Fields that steps have added to it do not count. The columns of a
 // table are no lists.
 func (g *generator) listOrigin(p model.Path) origin {
 	fields := slices.DeleteFunc(slices.Clone(g.fields), func(f model.SourceField) bool { return g.known[f.Path].added })
-	o := (&generator{m: g.m, known: g.known, fields: fields, grouped: g.grouped}).originOf("", g.describedBy(p))
+	o := (&generator{m: g.m, known: g.known, fields: fields, grouped: g.grouped, parents: g.parents}).originOf("", g.describedBy(p))
 	o.optional = o.optional || o.added || g.isTable()
 	return o
 }
@@ -156,9 +172,9 @@ func (s scope) outside(list model.Path) scope {
 	return s
 }
 
-// xmlListCheck is shapeCheck for the fields in an XML list, which is absent if it is empty.
+// xmlListCheck is shapeCheck for the fields in a list of XML elements or EDI segments, which is absent if it is empty.
 func (g *generator) xmlListCheck(s scope, list model.Path) []expr.Expr {
-	if g.m.Source.Format != "xml" {
+	if g.m.Source.Format != "xml" && !g.isEDI() {
 		return nil
 	}
 	inside := slices.DeleteFunc(slices.Clone(s.expected), func(p model.Path) bool { return !hasPrefix(p, list) })

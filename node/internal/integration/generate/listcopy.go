@@ -13,7 +13,8 @@ import (
 
 // listCopy describes the field that a step list adds.
 type listCopy struct {
-	root    model.Path // such as $gift
+	name    string     // of the step's field
+	root    model.Path // such as $gift, or the members of its groups
 	element model.Path // the root, or its elements
 	from    model.Path
 
@@ -22,7 +23,7 @@ type listCopy struct {
 }
 
 func (g *generator) newCopy(root, from model.Path, l model.List) listCopy {
-	c := listCopy{root: root, element: root, from: from, mayBeMissing: l.OnMissing == "empty", hl7: g.newDetachedHL7(from)}
+	c := listCopy{name: root[len(root)-1].Name, root: root, element: root, from: from, mayBeMissing: l.OnMissing == "empty", hl7: g.newDetachedHL7(from)}
 	if l.Pick == "" {
 		c.element = append(slices.Clip(root), model.Segment{List: true})
 	}
@@ -159,7 +160,7 @@ func (g *generator) textsOf(p model.Path, o origin) []fieldText {
 // beforeLaterCopies returns the path that a field has at the step changed.
 func (g *generator) beforeLaterCopies(at comparedStep, p model.Path) model.Path {
 	for c, earlier := range g.trace(p) {
-		if slices.Contains(at.added, c.root[len(c.root)-1].Name) {
+		if slices.Contains(at.added, c.name) {
 			break
 		}
 		p = earlier

@@ -28,7 +28,7 @@ func isTableFormat(format string) bool { return among(format, "csv, xlsx, fixed"
 
 // rowNotation returns how a lookup's rows write numbers and dates. A file does so like the source.
 func (g *generator) rowNotation(l *model.Lookup) notation {
-	if l.File != nil && g.m.Source.Format != "hl7" {
+	if l.File != nil && g.m.Source.Format != "hl7" && !g.isEDI() {
 		return fromSource
 	}
 	return plain

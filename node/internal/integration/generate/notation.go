@@ -229,7 +229,7 @@ func (g *generator) lookupOf(p model.Path) model.Path {
 // read in several notations, because its records then differ on purpose.
 func (g *generator) checkedColumns(row model.Path) []filenotation.Column {
 	var checked []filenotation.Column
-	if g.m.Source.Format == "hl7" && row == nil { // the standard fixes its notation
+	if (g.m.Source.Format == "hl7" || g.isEDI()) && row == nil { // the standard fixes its notation
 		return nil
 	}
 	for _, use := range g.notations {

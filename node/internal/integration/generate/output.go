@@ -19,18 +19,27 @@ func (g *generator) fileWriter(t *target) deferred[pipeline.Writer] {
 	at, out := t.at+".file", t.File
 	o := file.Options{Connection: t.Connection, Options: g.output(t, at, out)}
 	o.IfExists = g.choice(at+".if_exists", out.IfExists, "fail, replace, rename")
+	g.shareWorkbook(t, &o)
 	o.Reserve = g.checkSharedFile(t) && out.IfExists != "replace"
 	if perRecord(out) {
-		t.combined = t.each.list != nil && deepestList(templatePaths(out.Name)) == nil
+		t.combined = t.each.list != nil && deepestList(templatePaths(out.Name)) == nil && !t.isEmbedded
 		t.envelope = func(s scope, content expr.Expr) expr.Expr {
 			var result expr.Fields
-			result.Set("name", g.fileName(s, at, out))
-			result.Set("content", content)
-			return result.Object()
+			return g.withFile(s, t, at, out, &result, content)
 		}
 	}
 	g.dependOn("file", t.Connection)
 	return func() pipeline.Writer { return file.New(o) }
+}
+
+// withFile completes a result that is a file.
+func (g *generator) withFile(s scope, t *target, at string, out *model.Output, result *expr.Fields, content expr.Expr) expr.Expr {
+	result.Set("name", g.fileName(s, at, out))
+	result.Set("content", content)
+	if len(t.frame) > 0 {
+		result.Set("frame", g.structure(s, t, t.frame, 0))
+	}
+	return result.Object()
 }
 
 func (g *generator) fileName(s scope, at string, out *model.Output) expr.Expr {
@@ -40,7 +49,7 @@ func (g *generator) fileName(s scope, at string, out *model.Output) expr.Expr {
 // output returns the options of a file or an attachment.
 func (g *generator) output(t *target, at string, out *model.Output) output.Options {
 	o := output.Options{Sheet: out.Sheet, Root: out.Root}
-	o.Format = g.requireChoice(at+".format", out.Format, "csv, xlsx, json, jsonl, xml, hl7, bytes")
+	o.Format = g.requireChoice(at+".format", out.Format, "csv, xlsx, fixed, json, jsonl, xml, hl7, bytes")
 	g.choice(at+".per", out.Per, "run, record")
 	if strings.HasPrefix(g.require(at+".name", out.Name), "/") || slices.Contains(strings.Split(out.Name, "/"), "..") {
 		g.fail(at+".name", "invalid", "reason", "must be a name inside the connection's folder, without .. or a leading slash")
@@ -50,27 +59,18 @@ func (g *generator) output(t *target, at string, out *model.Output) output.Optio
 		t.flat, t.context.Output = true, columns.Row
 	case "xlsx":
 		t.flat, t.context.Output = true, columns.Cell
-	case "xml":
+	case "xml", "fixed":
 		t.context.Output = columns.Text
 	}
-	g.onlyWith(at+".drop", len(out.Drop) > 0 && out.Format != "hl7", "format: hl7")
-	switch out.Format {
-	default:
-		g.parseDocument(t)
-	case "hl7":
-		g.onlyWith(at+".charset", out.Charset != "", "other formats, because MSH-18 selects the character set")
-		g.parseHL7(t, at, out.Drop)
-		o.HL7Completion = g.hl7Completion(t.patch)
-	case "bytes":
-		t.Unchanged = true
-		if g.m.Source.Format != "bytes" {
-			g.fail(at+".format", "bytes")
-		}
+	g.parseOutput(t, at, out, &o)
+	if hasSheetTemplate(out) {
+		o.Sheet, o.NamesSheets = "", true
+		t.inSheet = g.inSheet(at, out, &o)
 	}
 	if !perRecord(out) {
 		o.Name = expr.MetaFunc[string](g.fileName(runScope(), at, out))
 	}
-	if t.flat && !t.Unchanged {
+	if t.flat && !t.Unchanged && !t.hasLayout {
 		o.Columns = mapped(t.fields, func(f field) output.Column { return fileColumn(out, f) })
 	}
 	o.Delimiter, o.Charset = g.delimiter(at+".delimiter", out.Delimiter), g.charset(at+".charset", out.Charset)
@@ -79,6 +79,43 @@ func (g *generator) output(t *target, at string, out *model.Output) output.Optio
 		o.PGP = g.pgp(at+".pgp", out.PGP)
 	}
 	return o
+}
+
+// parseOutput sets the fields of a file or an attachment.
+func (g *generator) parseOutput(t *target, at string, out *model.Output, o *output.Options) {
+	hasLayout := len(out.Layout) > 0
+	g.onlyWith(at+".drop", len(out.Drop) > 0 && out.Format != "hl7", "format: hl7")
+	g.onlyWith(at+".layout", hasLayout && !among(out.Format, "fixed, csv, xlsx"), "format: fixed, csv, xlsx")
+	g.onlyWith(at+".delimiter", out.Delimiter != "" && out.Format == "fixed", "format: csv")
+	t.isWorkbook = out.Format == "xlsx"
+	switch {
+	case out.Format == "hl7":
+		g.onlyWith(at+".charset", out.Charset != "", "other formats, because MSH-18 selects the character set")
+		g.parseHL7(t, at, out.Drop)
+		o.HL7Completion = g.hl7Completion(t.patch)
+	case out.Format == "bytes" && g.m.Source.Format == "bytes":
+		t.Unchanged = true
+	case out.Format == "bytes":
+		g.parseEmbedded(t, at)
+	case hasLayout:
+		g.parseLayout(t, at, out, o)
+	case out.Format == "fixed":
+		g.fail(at+".layout", "layout_required")
+	default:
+		g.parseDocument(t)
+	}
+}
+
+// parseEmbedded sets the only field of a file that a record contains.
+func (g *generator) parseEmbedded(t *target, at string) {
+	if t.Unchanged || len(t.Fields) != 1 || t.Fields[0].To != output.Base64Field {
+		g.fail(at+".format", "bytes")
+		t.Unchanged = true
+		return
+	}
+	t.Fields = []model.Field{{To: output.Base64Field, Value: t.Fields[0].Value, Required: true}}
+	t.flat, t.isEmbedded, t.context.Output = true, true, columns.Text
+	g.parseFields(t)
 }
 
 func (g *generator) pgp(at string, p *model.PGP) *output.PGP {
@@ -99,13 +136,13 @@ func (g *generator) setCSVOptions(at string, out *model.Output, o *output.Option
 	isCSV := out.Format == "csv"
 	g.onlyWith(at+".for", !isCSV && out.For != "", "format: csv")
 	g.onlyWith(at+".header", !isCSV && out.Header != nil, "format: csv")
-	g.onlyWith(at+".line_end", !isCSV && out.LineEnd != "", "format: csv")
+	g.onlyWith(at+".line_end", !isCSV && out.Format != "fixed" && out.LineEnd != "", "format: csv, fixed")
 	o.For, o.Header = g.choice(at+".for", out.For, "program, spreadsheet"), out.Header
 	o.LineEnd = g.choice(at+".line_end", out.LineEnd, "lf, crlf")
 }
 
 func fileColumn(out *model.Output, f field) output.Column {
-	c := output.Column{Name: f.path[0].Name}
+	c := output.Column{Name: f.path[len(f.path)-1].Name, Format: f.CellFormat}
 	switch {
 	case out.Format == "xlsx" && f.Write != "": // a formatted value is a text cell
 	case isNumber(f.Type):
@@ -143,12 +180,9 @@ func (g *generator) setAttachment(t *target, at string, o *mail.Options) {
 		return
 	}
 	texts := slices.Concat(m.To, m.Cc, []string{m.Subject, m.Text, out.Name})
-	t.combined = t.each.list != nil && deepestList(templatePaths(texts...)) == nil
+	t.combined = t.each.list != nil && deepestList(templatePaths(texts...)) == nil && !t.isEmbedded
 	t.envelope = func(s scope, content expr.Expr) expr.Expr {
-		result := g.mailEnvelope(s, at, m)
-		result.Set("name", g.fileName(s, at+".attachment", out))
-		result.Set("content", content)
-		return result.Object()
+		return g.withFile(s, t, at+".attachment", out, g.mailEnvelope(s, at, m), content)
 	}
 }
 

@@ -41,7 +41,7 @@ var messages = map[string]string{
 	"template":          "has an empty or unmatched brace; write a field as {PATH}, and a literal brace twice",
 	"expression":        "is not a TypeScript expression: {reason}",
 	"notation_mixed":    "combines text in the source's notation with a computed or constant value; set the types of its fields in source.fields",
-	"bytes":             "content that is not parsed can only pass unchanged from a source with the format bytes to a file or attachment with that format, or to an HTTP API",
+	"bytes":             "content that is not parsed can only pass unchanged from a source with the format bytes to a file or attachment with that format, or to an HTTP API; for an embedded file, map only the field base64",
 	"changed_retention": "must be a duration of at least one day, such as 30d",
 	"changed_key":       "requires the fields that identify a record, such as its number; to compare each record with the previous one instead, set compare",
 	"otherwise":         "requires an earlier target with a condition",
@@ -50,10 +50,31 @@ var messages = map[string]string{
 	"column_type_required": `"{path}" is read with a decimal comma, but a numeric column has a point; list it in source.fields, with the type decimal for a numeric column or text for a text column`,
 
 	// Settings that would choose a value silently.
-	"file_shared":      "is also the file of the target {name}, so one would replace or block the other; choose another name",
+	"file_shared":      "is also the file of the target {name}, so one would replace or block the other; choose another name or, to share a workbook, another sheet and otherwise the same settings",
 	"group_expression": "uses a group as a whole, so the fields in which its records must agree are unknown; read each one as record.NAME, or in record.$rows",
 	"group_unchanged":  "would send the fields of a group's first record for all of them; list the fields to send, or set each to $rows[] to send every record",
 	"type_required":    `is required to order "{path}", because as text, 100 comes before 20; set it to decimal or date, or to text if that is intended`,
+
+	// Documents.
+	"list_by":             `"{path}" is not a field of the elements of {list}; group them by one of theirs`,
+	"parent_missing":      `"{path}" is not available, because nothing is that far around the records; select a list as the records, and remove paging to use the fields of a response`,
+	"layout_required":     "is required; paste an example of the file, or add its lines",
+	"layout_name":         "must have at most 100 characters, without a leading $, surrounding spaces, dots, brackets, braces, bars or backslashes",
+	"layout_under":        `"{name}" is not an earlier line; list a line below the one that it belongs to`,
+	"layout_prefix":       "must consist of ASCII letters, digits, signs and spaces",
+	"layout_starts":       "is also that of the line {name}, so the two cannot be distinguished; make one longer",
+	"layout_fill":         "must be one ASCII character that does not change a number, such as a space, or 0 before it",
+	"layout_total":        `"{name}" cannot be totaled here; count lines by their name, or add columns as LINE.COLUMN, each once, within the same parent and not totals themselves`,
+	"layout_total_once":   "requires a line that occurs once, or one that the totaled lines are under",
+	"layout_total_mapped": "is computed, because its column is a total; remove this value",
+	"layout_records":      `"{path}" is not a line of the layout; name it with the lines that it is under, as in order[].item[]`,
+	"layout_field":        `"{path}" is not a column of the layout; write it as LINE.COLUMN`,
+	"layout_middle":       "cannot be written between top-level lines that repeat; put them under a line of their own",
+	"edi_tag":             "must be the tag of a segment, such as LIN or N1",
+	"edi_path":            `"{path}" is not a value such as BGM-2.1 or LIN[].QTY-1.2; to select one of several segments by its qualifier, use the step list`,
+	"edi_loop":            "{segment} can only be inside {name} if that starts a loop; add {name} to source.layout",
+	"cell_format_differs": "differs from that of another field in the column {name}; use the same",
+	"workbook_response":   "a target that shares its workbook cannot use a response; choose another name",
 
 	// Tables of SQL Server and Oracle.
 	"driver_create":   "tables are not created in {database}; create the table there, and remove this setting",

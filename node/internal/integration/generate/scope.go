@@ -94,7 +94,10 @@ func (g *generator) readAll(s scope, at, text string) (value operand, list model
 	}()
 	value, isHL7 := o.operand, g.m.Source.Format == "hl7" && !o.added
 	value.label, value.hl7Copy = strings.Join(namesOf(g.withinRow(p)), "."), nil
-	if texts := g.textsOf(p, o); texts != nil {
+	if g.isEDI() {
+		value.label = strings.Join(namesOf(g.withinRow(p).WithoutTag()), ".")
+	}
+	if texts := g.textsOf(p, o); texts != nil && (g.lines == nil || o.notation != plain) {
 		value.fields = texts
 	}
 	from, rest := g.locate(s, p)
@@ -177,7 +180,7 @@ func (g *generator) use(s scope, p model.Path, o origin) {
 			g.columns = append(g.columns, name)
 		}
 	case !s.tolerant || o.typ != "":
-		s.expected = appendPath(s.expected, p)
+		s.expected = appendPath(s.expected, g.expectedPath(p))
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 // checkSharedFile rejects a target that evidently writes the file of an earlier one. The run detects all other
 // collisions, so it reports whether another target could replace this one's files.
 func (g *generator) checkSharedFile(t *target) (replaceable bool) {
-	isEarlier := true
+	isEarlier, sheets := true, g.workbookTargets(t)
 	for i, other := range g.m.Targets {
 		if index("targets", i) == t.at {
 			isEarlier = false
@@ -20,7 +20,7 @@ func (g *generator) checkSharedFile(t *target) (replaceable bool) {
 			continue
 		}
 		replaceable = replaceable || other.File.IfExists == "replace" // another connection can have the same folder
-		if other.Connection != t.Connection {
+		if other.Connection != t.Connection || slices.Contains(sheets, i) {
 			continue
 		}
 		sameName := strings.EqualFold(other.File.Name, t.File.Name) && perRecord(other.File) == perRecord(t.File)

@@ -21,7 +21,7 @@ import (
 	"signalbox.internal/odb/timezone"
 )
 
-const formats = "csv, xlsx, json, jsonl, xml, fixed, lines, hl7, form, text, bytes"
+const formats = "csv, xlsx, json, jsonl, xml, fixed, lines, hl7, edifact, x12, form, text, bytes"
 
 // checkReading validates how the source is read, and resets invalid settings for the preview.
 func (g *generator) checkReading() {
@@ -33,7 +33,13 @@ func (g *generator) checkReading() {
 	if accepted := acceptedFormats(*s); !among(s.Format, accepted) {
 		g.fail("source.format", "format_transport", "format", s.Format, "choices", accepted)
 	}
-	forFormats(g, "records", &s.Records, "json, xml")
+	if g.checkLayout(); g.lines == nil {
+		forFormats(g, "records", &s.Records, "json, xml")
+	}
+	if g.isEDI() && s.Decimal != "" {
+		g.warn("source.decimal", "inapplicable", "with", "other formats, because EDI has no thousands separators")
+		s.Decimal = ""
+	}
 	forFormats(g, "delimiter", &s.Delimiter, "csv")
 	forFormats(g, "quote", &s.Quote, "csv")
 	forFormats(g, "byte_positions", &s.BytePositions, "fixed")
@@ -52,7 +58,7 @@ func (g *generator) checkReading() {
 	if !g.checkDateFormat(*s) {
 		s.DateFormat = ""
 	}
-	if s.Format == "fixed" {
+	if s.Format == "fixed" && g.lines == nil {
 		g.checkPositions(*s)
 	}
 	g.onlyWith("source.min_records", s.MinRecords != 0 && transportOf(*s) != "file" && !Downloads(*s), "transport: file")
@@ -174,6 +180,9 @@ func (g *generator) pagesSource(r *model.Request) deferred[pipeline.Source] {
 	o.Params = g.sourceRequestParameters(r)
 	return func() pipeline.Source {
 		o.Notations = g.checkedColumns(nil)
+		if lists := recordLists(g.path("source.request.records", r.Records)); len(lists) > 0 && (g.usesParent() || g.m.Source.AllParents) {
+			o.Parent = g.parentSettings(lists[1:])
+		}
 		return pages.New(o)
 	}
 }
@@ -205,14 +214,20 @@ func (g *generator) reading(at, list string) deferred[message.Options] {
 	o := message.Options{Base64: s.Request == nil && bodyOf(s) == "binary", Attachments: s.Attachments}
 	o.Settings = reader.Settings{
 		Format: s.Format, Entries: s.Entries, Sheet: s.Sheet, Columns: s.Columns, BytePositions: s.BytePositions,
-		ExactHL7: relaysHL7(g.m), NoHeader: s.NoHeader, Footer: s.Footer,
+		ExactHL7: relaysHL7(g.m), NoHeader: s.NoHeader, Footer: s.Footer, Layout: nilIfEmpty(s.Layout), MessageType: s.MessageType,
 	}
 	o.EntryCharset = g.charset("source.entry_charset", s.EntryCharset)
-	records := g.path(at, strings.TrimSuffix(list, "[]"))
-	if listsOf(records) != nil {
-		g.fail(at, "invalid", "reason", "must be the outermost list; select an inner list with each in a target")
+	var inner [][]string
+	lists := recordLists(g.path(at, list))
+	if g.lines != nil {
+		o.Records = slices.Concat(lists...)
+	} else if len(lists) > 0 {
+		o.Records, inner = lists[0], lists[1:]
 	}
-	o.Records = namesOf(records)
+	if slices.ContainsFunc(inner, func(names []string) bool { return len(names) == 0 }) {
+		g.fail(at, "invalid", "reason", "must have a name before each inner list; select a list of lists with each in a target")
+		inner = nil
+	}
 	o.Delimiter = g.delimiter("source.delimiter", s.Delimiter)
 	o.Charset = g.charset("source.charset", cmp.Or(s.Charset, textSetting(s.Channel, "file.charset")))
 	o.Quote = g.quoteCharacter(s)
@@ -220,12 +235,13 @@ func (g *generator) reading(at, list string) deferred[message.Options] {
 	o.MinRecords = g.upTo("source.min_records", s.MinRecords, 1e9)
 	o.Skip = g.upTo("source.skip", s.Skip, 1000)
 	o.SkipLast = g.upTo("source.skip_last", s.SkipLast, 100)
-	if s.Format == "xlsx" {
+	if s.Format == "xlsx" || g.lines != nil {
 		o.Decimal = s.Decimal
 	}
 	return func() message.Options {
 		o.Expect, o.UsesFileName = g.columns, g.usesFileName && s.Format != "bytes"
 		o.Only, o.OnlyFiles = g.earlyFilters()
+		o.Parent = g.parentSettings(inner)
 		return o
 	}
 }

@@ -98,7 +98,7 @@ func (g *generator) pathState(s scope, text string) expr.Expr {
 // stateAt returns the state at a path. An element that a step has not found in its list is null, with all its fields.
 func (g *generator) stateAt(from expr.Expr, p model.Path) expr.Expr {
 	for i, segment := range p {
-		if slices.ContainsFunc(g.copies, func(c listCopy) bool { return c.mayBeMissing && c.root[len(c.root)-1] == segment }) {
+		if slices.ContainsFunc(g.copies, func(c listCopy) bool { return c.mayBeMissing && c.name == segment.Name }) {
 			return g.stateAt(memberState(stateAt(from, p[:i]), segment.Name), p[i+1:])
 		}
 	}
@@ -110,7 +110,7 @@ func (g *generator) stateAt(from expr.Expr, p model.Path) expr.Expr {
 func (g *generator) listState(s scope, p model.Path) expr.Expr {
 	from, rest := g.locate(s, p)
 	lists := listsOf(rest)
-	if len(lists) == 0 || among(g.m.Source.Format, "xml, hl7") || rest[0].List || rest[0] == rowsPath[0] {
+	if len(lists) == 0 || g.omitsEmptyLists() || rest[0].List || rest[0] == rowsPath[0] {
 		return emptyState
 	}
 	return g.stateAt(from, lists[0][:len(lists[0])-1])

@@ -155,15 +155,23 @@ func (g *generator) group(at string, group model.Group) deferred[pipeline.Step] 
 }
 
 // total returns a total of a group, and describes its result.
-func (g *generator) total(at string, total model.Total) (o pipeline.Total, result operand) {
+func (g *generator) total(at string, total model.Total) (pipeline.Total, operand) {
+	s := recordScope()
+	o, result, code := g.totalValue(s, at, total)
+	if total.Op != "count" || total.From != "" {
+		o.Value = expr.Func[any](code.After(g.shapeCheck(s)...))
+	}
+	return o, result
+}
+
+// totalValue is [generator.total] with the value of the member that is in scope.
+func (g *generator) totalValue(s scope, at string, total model.Total) (o pipeline.Total, result operand, code expr.Expr) {
 	o = pipeline.Total{Field: "$" + total.Name, Op: g.requireChoice(at+".op", total.Op, "sum, count, min, max, first")}
 	result = operand{typ: "integer", notation: plain}
 	if total.Op == "count" && total.From == "" {
-		return o, result
+		return o, result, emptyText
 	}
-	s := recordScope()
 	from := g.read(s, at+".from", total.From)
-	var code expr.Expr
 	switch typ := g.usedType(from, child(nil, o.Field)); {
 	case total.Op == "count":
 		code = expr.If(isAbsent(asText(from.code)), expr.Absent, expr.Constant("1"))
@@ -174,8 +182,7 @@ func (g *generator) total(at string, total model.Total) (o pipeline.Total, resul
 	default:
 		result.typ, result.computed, code = "decimal", true, g.convert(at+".from", from, "decimal")
 	}
-	o.Value = expr.Func[any](code.After(g.shapeCheck(s)...))
-	return o, result
+	return o, result, code
 }
 
 func (g *generator) declareGroup(at string, group model.Group, totals []operand) {

@@ -167,6 +167,9 @@ func (g *generator) targetList(s scope, t *target, fields []field, depth int) ex
 		}
 	}
 	list := g.drivingList(paths)
+	if t.hasLayout && paths == nil {
+		list = g.commonList(fields)
+	}
 	code := g.repeat(s, loop{list: list}, func(s scope) expr.Expr { return g.structure(s, t, fields, depth) })
 	if t.context.Output == columns.Text || slices.ContainsFunc(fields, func(f field) bool { return slices.Contains(f.Groups, depth) }) {
 		code = withoutAbsent(code)
@@ -222,5 +225,7 @@ func (g *generator) checkField(t *target, f field) {
 	g.onlyWith(f.at+".round", f.Round != nil && !isNumber(f.Type) && !among(f.Type, "time, datetime"), "type: decimal, time, datetime")
 	g.onlyWith(f.at+".write", f.Write != "" && !isParsed(f.Type), "type: decimal, date, datetime")
 	g.onlyWith(f.at+".exact", f.Exact && cmp.Or(f.Type, "text") != "text", "type: text")
+	g.onlyWith(f.at+".cell_format", f.CellFormat != "" && (!t.isWorkbook || !isNumber(f.Type) && !isDate(f.Type) || f.Quoted), "numbers and dates in a workbook")
+	g.limit(f.at+".cell_format", len(f.CellFormat), 255)
 	g.onlyWith(f.at+".retain", f.Retain && t.flat && t.SQL == nil, "sql")
 }

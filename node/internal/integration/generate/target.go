@@ -41,6 +41,14 @@ type target struct {
 
 	batchList model.Path // in a result, if several share a request
 
+	hasLayout  bool
+	frame      []field // of a layout's top-level lines that occur once
+	isWorkbook bool
+	isShared   bool // its workbook has the sheets of other targets too
+	isEmbedded bool // its file is decoded from a field
+	// inSheet, if set, adds its sheet to a row.
+	inSheet func(s scope, row expr.Expr) expr.Expr
+
 	fieldsKey string // the setting that has its fields, if it stands for the body of a request
 
 	table *table.Options // only the mapping shows its Notations
@@ -77,6 +85,9 @@ func (g *generator) targets() (targets []pipeline.Target) {
 		o := pipeline.Target{Name: t.Name, Destination: g.destination(spec), Otherwise: t.Otherwise, Replies: t.IsReply()}
 		o.Conditional = t.When != nil && !t.IsReply() // an attempt may give another reply than the one before
 		o.Map = g.inParts(t, g.mapFunction(t))
+		if t.isShared && g.late.after != nil {
+			g.fail(t.at+".file.name", "workbook_response")
+		}
 		o.Writer = writer()
 		g.setParallel(t, &o)
 		g.checkResponseSettings(t)
@@ -162,10 +173,14 @@ func (g *generator) mapFunction(t *target) pipeline.Func[[]any] {
 // results returns the list of results of a record that the target's condition has selected.
 func (g *generator) results(s scope, t *target) expr.Expr {
 	rows := g.repeat(s, t.each, func(s scope) expr.Expr {
-		if t.envelope == nil || t.combined {
-			return g.content(s, t)
+		content := g.content(s, t)
+		if t.inSheet != nil {
+			content = t.inSheet(s, content)
 		}
-		return t.envelope(s, g.content(s, t))
+		if t.envelope == nil || t.combined {
+			return content
+		}
+		return t.envelope(s, content)
 	})
 	mayBeEmpty := t.each.list != nil && (t.AllowEmpty || t.each.filter != nil)
 	if !t.combined && (!mayBeEmpty || !t.checksValues()) {
@@ -237,7 +252,7 @@ func (g *generator) content(s scope, t *target) expr.Expr {
 		return s.item()
 	case t.Unchanged:
 		g.usesRows = true
-		return g.withoutResponses(s.item())
+		return g.withoutResponses(g.withoutParent(s.item()))
 	}
 	t.reads, s.paths, s.opaque = s.paths, nil, false
 	code := g.structure(s, t, t.fields, 0)

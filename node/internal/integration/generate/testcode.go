@@ -99,6 +99,11 @@ func (g *generator) addTests(i int, t *target) {
 	}
 }
 
+// hasDocumentParts reports whether a layout or an embedded file limits the values that a target accepts.
+func (g *generator) hasDocumentParts(t *target) bool {
+	return len(g.m.Source.Layout) > 0 || g.isEDI() || t.hasLayout || t.isEmbedded
+}
+
 // example is an invented record that a target accepts.
 type example struct {
 	record     tree
@@ -108,7 +113,7 @@ type example struct {
 
 // invent returns an example for a target that only copies and converts fields.
 func (g *generator) invent(t *target) (e example, ok bool) {
-	if g.m.Source.Format == "hl7" || t.Unchanged || t.AllowEmpty {
+	if g.m.Source.Format == "hl7" || t.Unchanged || t.AllowEmpty || g.hasDocumentParts(t) {
 		return e, false
 	}
 	if c := t.When; c != nil {

@@ -267,7 +267,7 @@ func (g *generator) converter(at string, o operand, f model.Field, c columns.Con
 // checkNotation checks a decimal mark or a date pattern.
 func (r *report) checkNotation(at, typ, text string) bool {
 	switch {
-	case text == "" || among(text, "auto, hl7, unix, unix_ms") && isDate(typ):
+	case text == "" || among(text, "auto, hl7, edi, unix, unix_ms") && isDate(typ):
 	case isNumber(typ):
 		return r.choice(at, text, "point, comma") != ""
 	case isDate(typ):
@@ -290,6 +290,7 @@ func (g *generator) expression(s scope, at, code string) expr.Expr {
 	}
 	s.opaque = true
 	g.noteExpression(code)
+	g.noteParentOfExpression(code)
 	g.noteHeaderOfExpression(s, at, code)
 	g.usesRows = g.usesRows || strings.Contains(code, "$rows")
 	g.usesFileName = g.usesFileName || fileNameMeta.MatchString(code)

@@ -32,7 +32,7 @@ type Source struct {
 
 	Position *Position `json:"position,omitempty"` // of Query or Request
 
-	// Format is csv, xlsx, json, jsonl, xml, fixed, lines, hl7, form, text, or bytes for content that is not parsed.
+	// Format is csv, xlsx, json, jsonl, xml, fixed, lines, hl7, edifact, x12, form, text, or bytes for content that is not parsed.
 	Format      string `json:"format,omitempty"`
 	Attachments string `json:"attachments,omitempty"` // pattern of the mail attachments to read instead of the mail
 	Records     string `json:"records,omitempty"`     // path of the list of records, such as orders.order[]; default: the message, or the elements of a JSON array
@@ -57,10 +57,14 @@ type Source struct {
 
 	EntryCharset string `json:"entry_charset,omitempty"` // of the names in a zip archive that are not in Unicode
 
+	Layout      []Line `json:"layout,omitempty"`       // the kinds of line in fixed or csv, or the loops of edifact and x12
+	MessageType string `json:"message_type,omitempty"` // of edifact and x12, such as ORDERS or 850; a file with another one fails
+
 	Fields []SourceField `json:"fields,omitempty"`
 
-	QueryRows bool `json:"-"` // a preview reads pasted rows instead of running the query
-	Probe     bool `json:"-"` // a preview returns the request's response as it is, so that its format can be detected
+	AllParents bool `json:"-"` // a preview adds all of $parent, instead of the fields that are used
+	QueryRows  bool `json:"-"` // a preview reads pasted rows instead of running the query
+	Probe      bool `json:"-"` // a preview returns the request's response as it is, so that its format can be detected
 
 	PastedQuery *Query `json:"-"` // the query for which those pasted rows stand
 }
@@ -72,6 +76,8 @@ type SourceField struct {
 	Optional bool   `json:"optional,omitempty"` // a record may lack it
 	Read     string `json:"read,omitempty"`     // as in [Value], for each use of the field
 	Doc      string `json:"doc,omitempty"`      // what it means, as in [Model]
+
+	Term string `json:"-"` // the usual name of a value in EDI, such as quantity
 }
 
 // Query is a SQL query with named parameters.

@@ -84,11 +84,11 @@ type SOAP struct {
 // Output is a file or an attachment.
 type Output struct {
 	Name      string `json:"name"`          // a template, as in [Value]
-	Format    string `json:"format"`        // csv, xlsx, json, jsonl, xml, hl7 or bytes
+	Format    string `json:"format"`        // csv, xlsx, fixed, json, jsonl, xml, hl7 or bytes
 	Per       string `json:"per,omitempty"` // run (the default), or record, which after a group step is a group
 	Delimiter string `json:"delimiter,omitempty"`
 	Charset   string `json:"charset,omitempty"`
-	Sheet     string `json:"sheet,omitempty"`
+	Sheet     string `json:"sheet,omitempty"`     // a template
 	Root      string `json:"root,omitempty"`      // the XML element around the results
 	IfExists  string `json:"if_exists,omitempty"` // with other content: fail (the default), replace or rename
 	PGP       *PGP   `json:"pgp,omitempty"`
@@ -97,7 +97,9 @@ type Output struct {
 
 	For     string `json:"for,omitempty"`      // of CSV: program (exact values) or spreadsheet (no formulas, and a byte order mark; the default of an attachment)
 	Header  *bool  `json:"header,omitempty"`   // of CSV; default: true
-	LineEnd string `json:"line_end,omitempty"` // of CSV: lf or crlf; default: crlf for a spreadsheet, otherwise lf
+	LineEnd string `json:"line_end,omitempty"` // of csv and fixed: lf or crlf; default: crlf for a spreadsheet, otherwise lf
+
+	Layout []Line `json:"layout,omitempty"` // of fixed, csv and xlsx; each field is then LINE.COLUMN
 }
 
 // PGP names the keys for a file.

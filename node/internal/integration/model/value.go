@@ -65,6 +65,8 @@ type Field struct {
 	Round     *int   `json:"round,omitempty"`
 	Write     string `json:"write,omitempty"` // decimal mark or date pattern, if Quoted
 
+	CellFormat string `json:"cell_format,omitempty"` // the number format of a workbook's column, such as #,##0.00
+
 	Groups          []int `json:"groups,omitempty"` // the optional elements around it, each as the length of its path
 	RequiredInGroup bool  `json:"required_in_group,omitempty"`
 }

@@ -29,6 +29,13 @@ type Intent struct {
 	OfRun func(run *Run) (*value.Object, error)
 	// SuccessWhen is a text that differs if the condition that a response must meet does.
 	SuccessWhen string
+	// Render, if set, returns the files that a preview shows for some results.
+	Render func(run *Run, results []any) ([]any, error)
+
+	// DeliveredBy, if set, names the later target that gets the results too, because the two share a file.
+	DeliveredBy string
+	// Combine, if set, merges the results of such targets for one record.
+	Combine func(results []any) []any
 }
 
 // With returns a copy that has further settings, or nil.

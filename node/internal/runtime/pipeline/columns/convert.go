@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
+	"signalbox.internal/node/library/edi"
 )
 
 // Output is the representation of numbers and empty values in a result.
@@ -143,6 +144,8 @@ func (c *Conversion) number(f model.Field, s storage, in Context) {
 		mark = decimalMarks[in.Source.Decimal]
 		if slices.Contains([]string{"csv", "fixed", "xlsx"}, in.Source.Format) {
 			mark = cmp.Or(mark, "unknown")
+		} else if in.Source.Format == edi.EDIFACT {
+			mark = "either"
 		}
 	}
 	c.set("decimal", mark)
@@ -173,6 +176,8 @@ func (c *Conversion) date(f model.Field, s storage, in Context) {
 	case read != "" || in.Plain:
 	case in.Source.Format == "hl7":
 		read = "hl7"
+	case edi.IsStandard(in.Source.Format) && (f.Type == "time" || in.Source.DateFormat == ""):
+		read = "edi"
 	case f.Type != "time":
 		read = in.Source.DateFormat
 	}

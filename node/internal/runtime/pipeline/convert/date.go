@@ -130,7 +130,7 @@ func withColons(word string) string {
 // toTime reads a time of day without a UTC offset.
 func toTime(o *options) Converter {
 	read := valueOr(o.Read, "")
-	isCompact := read == "hl7" || read == "HHmm" || read == "HHmmss"
+	isCompact := read == "hl7" || read == "edi" || read == "HHmm" || read == "HHmmss"
 	return converter(o, func(word string, _ origin) (converted, error) {
 		if isCompact {
 			word = withColons(word)

@@ -52,6 +52,8 @@ func readerOf(pattern string) dateReader {
 		return infallible(readPlain)
 	case "hl7":
 		return infallible(readHL7)
+	case "edi":
+		return infallible(readEDI)
 	case "unix":
 		return unixTime(unixSyntax())
 	case "unix_ms":
@@ -67,6 +69,14 @@ func readerOf(pattern string) dateReader {
 	}
 	days := isoDays().In(shape.Notation{Dates: format})
 	return infallible(func(word string) (timestamp, bool) { return readDayAndClock(days, word) })
+}
+
+// readEDI reads yyyyMMdd, optionally with HHmm or HHmmss. The other lengths can have a year of two digits.
+func readEDI(word string) (timestamp, bool) {
+	if n := len(word); n != 8 && n != 12 && n != 14 {
+		return timestamp{}, false
+	}
+	return readHL7(word)
 }
 
 func infallible(read func(word string) (timestamp, bool)) dateReader {

@@ -101,6 +101,9 @@ func (o *options) readNumber(word string, from origin) (string, error) {
 	if from == fromText {
 		mark = o.Decimal
 	}
+	if mark == "either" { // EDIFACT has no thousands separators
+		word, mark = strings.Replace(word, ",", ".", 1), ""
+	}
 	if number, ok := readCanonical(word, mark); ok {
 		return number, nil
 	}

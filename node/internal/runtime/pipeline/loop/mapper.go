@@ -51,6 +51,7 @@ type mapper struct {
 	unmatched  *unmatchedRows    // optional
 	targets    []pipeline.Target // as they are mapped before any request
 	examples   *lateMapping
+	shared     []sharedFile
 
 	meta      *pipeline.Meta
 	file      string
@@ -64,7 +65,7 @@ type mapper struct {
 func newMapper(run *pipeline.Run, in *pipeline.Integration, log *lookupLog) (m *mapper, err error) {
 	m = &mapper{
 		run: run, in: in, log: log, changedAt: in.ChangedAt(), groupAt: in.GroupAt(), targets: in.Targets,
-		transforms: make([]*pipeline.Transform, len(in.Steps)), meta: new(*run.Meta),
+		transforms: make([]*pipeline.Transform, len(in.Steps)), meta: new(*run.Meta), shared: sharedFilesOf(in.Targets),
 	}
 	if in.AnyTarget(func(t *pipeline.Target) bool { return t.Late != nil }) {
 		m.targets = mapped(in.Targets, earlyTarget)
@@ -360,6 +361,9 @@ func (m *mapper) mapItem(item *pipeline.Item, all [][]any, budget *pipeline.Budg
 		if len(results) > 0 {
 			all[i], hasResults, isRouted = results, true, isRouted || t.Conditional
 		}
+	}
+	for _, file := range m.shared {
+		file.gather(all, m.run.Preview)
 	}
 	item.Results = nil
 	if hasResults {

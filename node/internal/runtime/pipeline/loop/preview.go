@@ -30,6 +30,9 @@ func Preview(env pipeline.Environment, in *pipeline.Integration, records []any, 
 type shown struct {
 	count   int
 	records []any
+
+	all   []any // the results, if the target renders them
+	files []any
 }
 
 // add counts a record, and reports whether it is among those that are shown.
@@ -38,7 +41,13 @@ func (s *shown) add() bool {
 	return s.count <= maxShown
 }
 
-func (s shown) value() any { return value.Of("count", s.count, "records", s.records) }
+func (s shown) value() any {
+	stage := value.Of("count", s.count, "records", s.records)
+	if s.files != nil {
+		return stage.With("files", s.files)
+	}
+	return stage
+}
 
 // preview runs an integration up to its writers.
 type preview struct {
@@ -80,6 +89,13 @@ func previewOf(run *pipeline.Run, in *pipeline.Integration, batches pipeline.Bat
 	}
 	if err := m.eachGroup(p.settle); err != nil {
 		return nil, err
+	}
+	for i := range p.results {
+		if s := &p.results[i]; s.all != nil {
+			if s.files, err = in.Targets[i].Writer.Intent.Render(run, s.all); err != nil {
+				return nil, run.Failing(err)
+			}
+		}
 	}
 	return p.value(), nil
 }
@@ -146,6 +162,9 @@ func (p *preview) settle(items []*pipeline.Item) error {
 
 func (p *preview) show(target int, results []any) (err error) {
 	s, show := &p.results[target], p.in.Targets[target].Writer.Show
+	if intent := p.in.Targets[target].Writer.Intent; intent != nil && intent.Render != nil {
+		s.all = append(s.all, results...)
+	}
 	for _, result := range results {
 		if !s.add() {
 			continue

@@ -10,6 +10,7 @@ import (
 
 	"signalbox.internal/node/internal/payload/verdict"
 	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/source/parent"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
@@ -24,6 +25,8 @@ type GetOptions struct {
 	Records pipeline.Path `json:"records,omitzero"`
 	// AllowPartial accepts a response that announces further records, or reports an error in addition to its records.
 	AllowPartial bool `json:"allowPartial,omitzero"`
+	// Parent is zero unless the records get $parent. Its inner lists are then those of Records.
+	Parent parent.Settings `json:"parent,omitzero"`
 }
 
 // ValuesAt returns the values at a path, with nil for each absent one. Null has no values below it.
@@ -126,8 +129,37 @@ func ReadRecords(run *pipeline.Run, options GetOptions, r *Response, body any, e
 		const format = "the response is not valid JSON (its type is %s); check the path and the credentials"
 		return nil, v, APIFailure(options.Connection, fmt.Sprintf(format, cmp.Or(r.Headers["content-type"], "missing")), nil)
 	}
-	records, err := recordsIn(run, options, body)
+	if options.Parent.IsZero() {
+		records, err := recordsIn(run, options, body)
+		return records, v, err
+	}
+	options.Records = outermost
+	records, err := nestedRecordsIn(run, options, body)
 	return records, v, err
+}
+
+// nestedRecordsIn is [recordsIn] for records that get the fields around them. options has the outermost list.
+func nestedRecordsIn(run *pipeline.Run, options GetOptions, body any) ([]any, error) {
+	elements, err := recordsIn(run, options, body)
+	if err != nil {
+		return nil, err
+	}
+	var nested []parent.Record
+	around, err := options.Parent.OfDocument(body, namesOf(options.Records))
+	for i := 0; i < len(elements) && err == nil; i++ {
+		nested, err = options.Parent.Expand(nested, elements[i], around)
+	}
+	records := make([]any, len(nested))
+	for i, record := range nested {
+		records[i], err = record.Value, cmp.Or(err, record.Err)
+		if value.AsObject(record.Value) == nil {
+			records[i] = valueShape.New([]any{record.Value})
+		}
+	}
+	if err != nil {
+		return nil, APIFailure(options.Connection, "cannot read the response: "+err.Error(), nil)
+	}
+	return records, nil
 }
 
 var valueShape = value.NewShape("value")

@@ -8,6 +8,7 @@ import (
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/internal/runtime/pipeline/source/notation"
+	"signalbox.internal/node/internal/runtime/pipeline/source/parent"
 	"signalbox.internal/node/internal/runtime/pipeline/source/reader"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/service"
@@ -103,9 +104,10 @@ func (s *source) checkNotation(run *pipeline.Run, input *reader.Input, name stri
 	return notation.FileError(cmp.Or(verdict.Entry, name), verdict.Conflicts)
 }
 
-// checkLaterTables checks the columns of all tables but the first, which is checked with its first batch.
+// checkLaterTables checks the columns of all tables but the first, which is checked with its first batch. Opening them
+// also verifies those with a layout.
 func (s *source) checkLaterTables(run *pipeline.Run, files []file) (changed *reject.Error, _ error) {
-	if len(s.Expect) == 0 || run.Preview {
+	if len(s.Expect) == 0 && !s.IsVerified() || run.Preview {
 		return nil, nil
 	}
 	skip := 1
@@ -133,7 +135,7 @@ func (s *source) readFile(run *pipeline.Run, f file, settings reader.Settings, e
 		if err != nil {
 			return err
 		}
-		count += len(batch.Records)
+		count += len(batch.Records) + batch.Skipped
 		batch.Records, batch.File = asObjects(batch.Records, s.Format), pathOf(run, f.blob, batch.Entry)
 		if len(batch.Columns) > 0 {
 			batch.Changed = checkColumns(batch.Columns, s.Expect, cmp.Or(batch.Entry, attachment))
@@ -154,7 +156,7 @@ func (s *source) checkEmptyXML(run *pipeline.Run, blob service.Blob, settings re
 		path := strings.Join(s.Records, ".")
 		return noList.New("path", path).WithFields(path)
 	}
-	settings.Records = nil
+	settings.Records, settings.Parent = nil, parent.Settings{}
 	whole, err := reader.Open(run, blob, settingsOf(blob, settings))
 	if err == nil {
 		_, err = whole.CheckComplete(run.Context)

@@ -21,7 +21,7 @@ const Bytes = "bytes"
 // New returns the source that reads the input: a blob, text, or what the channel has parsed. It fails if the input
 // contradicts notations or parts.
 func New(options Options, notations, parts []notation.Column) pipeline.Source {
-	s := &source{Options: options, notations: slices.Concat(notations, parts)}
+	s := &source{Options: options, notations: options.InElements(slices.Concat(notations, parts))}
 	s.Format = cmp.Or(s.Format, payload.JSON)
 	return pipeline.Source{
 		Read: func(run *pipeline.Run, input any) (pipeline.Batches, error) {

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/runtime/pipeline/field"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/internal/runtime/pipeline/source/notation"
+	"signalbox.internal/node/internal/runtime/pipeline/source/parent"
 	"signalbox.internal/node/internal/runtime/pipeline/source/reader"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
@@ -41,9 +42,45 @@ func (s *source) readParsed(run *pipeline.Run, input any, emit Emit) error {
 	if err != nil {
 		return err
 	}
+	if !s.Parent.IsZero() {
+		return s.emitNested(input, all, emit)
+	}
 	for part := range slices.Chunk(all, pipeline.BatchSize) {
 		records := asObjects(part, s.Format)
 		if err := emit(&pipeline.Batch{Records: records, Changed: s.checkRecords(records), IsWhole: len(all) <= pipeline.BatchSize}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// emitNested emits the records in the elements of a document's outermost list, with the fields around them.
+func (s *source) emitNested(document any, elements []any, emit Emit) error {
+	var all []parent.Record
+	around, err := s.Parent.OfDocument(document, s.Records)
+	skipped := 0
+	for i := 0; i < len(elements) && err == nil; i++ {
+		before := len(all)
+		if all, err = s.Parent.Expand(all, elements[i], around); len(all) == before {
+			skipped++
+		}
+	}
+	if err != nil {
+		return err
+	}
+	if len(all) == 0 && skipped > 0 {
+		return emit(&pipeline.Batch{Records: []any{}, Skipped: skipped})
+	}
+	for part := range slices.Chunk(all, pipeline.BatchSize) {
+		batch := &pipeline.Batch{Errors: map[int]string{}, Skipped: skipped, IsWhole: len(all) <= pipeline.BatchSize}
+		for i, record := range part {
+			batch.Records = append(batch.Records, record.Value)
+			if record.Err != nil {
+				batch.Errors[i] = record.Err.Error()
+			}
+		}
+		batch.Records, skipped = asObjects(batch.Records, s.Format), 0
+		if err := emit(batch); err != nil {
 			return err
 		}
 	}

@@ -3,6 +3,7 @@ package pages
 import (
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/source/notation"
+	"signalbox.internal/node/internal/runtime/pipeline/source/parent"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
@@ -16,6 +17,7 @@ type Options struct {
 	// AllowPartial accepts a response that announces further records, or reports an error in addition to its records.
 	AllowPartial bool              `json:"allowPartial,omitzero"`
 	Paging       *Paging           `json:"paging,omitzero"`
+	Parent       parent.Settings   `json:"parent,omitzero"`
 	Notations    []notation.Column `json:"notations,omitzero"`
 }
 

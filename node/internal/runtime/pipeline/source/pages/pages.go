@@ -68,7 +68,7 @@ func (o *Options) request(run *pipeline.Run, meta *pipeline.Meta) (_ *value.Obje
 }
 
 func (o *Options) get() response.GetOptions {
-	return response.GetOptions{Connection: o.Connection, Path: o.Path, Records: o.Records, AllowPartial: o.AllowPartial}
+	return response.GetOptions{Connection: o.Connection, Path: o.Path, Records: o.Records, AllowPartial: o.AllowPartial, Parent: o.Parent}
 }
 
 func (o *Options) onlyPage(run *pipeline.Run, request *value.Object) ([]any, error) {

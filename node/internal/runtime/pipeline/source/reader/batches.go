@@ -12,6 +12,8 @@ import (
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/payload/records"
 	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/source/parent"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
 // batchBytes ends a batch, by the size of its records in compact JSON. The stored progress of a run depends on where
@@ -55,7 +57,9 @@ type batcher struct {
 	input   *Input
 	decoder decoder
 	current *Batch
-	digests []uint64 // of its records
+	digests []uint64      // of its records
+	parent  *value.Object // of the current document
+	nested  []parent.Record
 	batches chan *Batch
 	err     error // valid once batches is closed
 }
@@ -93,6 +97,10 @@ func (r *batcher) read(ctx context.Context, file *records.File, index int, d rec
 	r.decoder.start(d)
 	r.current = &Batch{Records: []any{}}
 	var kind rowKind
+	var err error
+	if r.parent, err = r.input.parentOf(ctx, index); err != nil {
+		return err
+	}
 	record, err := rows.Next()
 	for ; err == nil; record, err = rows.Next() {
 		if kind, err = sorter.kindOf(ctx, record); err != nil {
@@ -116,25 +124,24 @@ func (r *batcher) read(ctx context.Context, file *records.File, index int, d rec
 	return r.send(ctx, d)
 }
 
-// place adds a row to the current batch. It first sends a batch that is full.
+// place adds a row to the current batch.
 func (r *batcher) place(ctx context.Context, d records.Document, record records.Record, kind rowKind) error {
 	if kind == headerRow {
 		r.current.Skipped++
 		return nil
 	}
-	if size := len(r.digests); size == pipeline.BatchSize || r.current.bytes >= batchBytes {
-		if err := r.send(ctx, d); err != nil {
-			return err
-		}
-		r.current = &Batch{Records: make([]any, 0, size), Lines: make([]int, 0, size)}
-	}
-	if err := r.add(record); err != nil {
+	decoded, err := r.decoder.decode(record)
+	switch {
+	case err != nil:
 		return fmt.Errorf("line %d: %w", record.Line, err)
+	case decoded.damage == nil && r.input.settings.isTree() && !r.input.settings.Parent.IsZero():
+		return r.addNested(ctx, d, record.Line, decoded)
 	}
+	err = r.add(ctx, d, record.Line, decoded)
 	if kind == totalRow {
 		r.current.Totals = append(r.current.Totals, len(r.digests)-1)
 	}
-	return nil
+	return err
 }
 
 // endOf describes how a document ends. Its last batch has its last record, if there is one.
@@ -142,7 +149,7 @@ func endOf(file *records.File, d records.Document, last *Batch) string {
 	switch {
 	case len(last.Records) == 0:
 		return pipeline.EndEmpty
-	case slices.Contains([]string{payload.JSON, payload.JSONL, payload.XML, payload.XLSX}, d.Format):
+	case slices.Contains([]string{payload.JSON, payload.JSONL, payload.XML, payload.XLSX, payload.EDIFACT, payload.X12}, d.Format):
 		return "" // its parser notices a truncation
 	case file.EndsLine():
 		return pipeline.EndTerminated
@@ -150,20 +157,23 @@ func endOf(file *records.File, d records.Document, last *Batch) string {
 	return pipeline.EndUnterminated
 }
 
-func (r *batcher) add(record records.Record) error {
-	b := r.current
-	decoded, err := r.decoder.decode(record)
-	if err != nil {
-		return err
+// add first sends a batch that is full.
+func (r *batcher) add(ctx context.Context, d records.Document, line int, decoded decoded) error {
+	if size := len(r.digests); size == pipeline.BatchSize || r.current.bytes >= batchBytes {
+		if err := r.send(ctx, d); err != nil {
+			return err
+		}
+		r.current = &Batch{Records: make([]any, 0, size), Lines: make([]int, 0, size)}
 	}
+	b := r.current
 	if decoded.damage != nil {
 		if b.Errors == nil {
 			b.Errors = map[int]string{}
 		}
-		own := "line " + strconv.Itoa(record.Line)
+		own := "line " + strconv.Itoa(line)
 		b.Errors[len(b.Records)] = strings.TrimLeft(strings.TrimPrefix(reason(decoded.damage), own), ",: ")
 	}
-	b.Records, b.Lines = append(b.Records, decoded.value), append(b.Lines, record.Line)
+	b.Records, b.Lines = append(b.Records, decoded.value), append(b.Lines, line)
 	r.digests = append(r.digests, decoded.digest)
 	b.bytes += decoded.size + len(",")
 	return nil

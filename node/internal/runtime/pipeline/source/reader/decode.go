@@ -55,6 +55,9 @@ func (d *decoder) start(document records.Document) {
 }
 
 func (d *decoder) decode(record records.Record) (decoded, error) {
+	if built, ok := record.Value.(*value.Object); ok {
+		return d.built(record, built), nil
+	}
 	if record.Err != nil {
 		return d.damaged(record, record.Err)
 	}
@@ -84,6 +87,16 @@ func (d *decoder) decode(record records.Record) (decoded, error) {
 		}
 	}
 	return d.tree(record.Value)
+}
+
+// built decodes a record of package layout. A damaged one retains its fields for the correction.
+func (d *decoder) built(record records.Record, object *value.Object) decoded {
+	const expansion = 4 // estimates its JSON
+	digest, _ := d.ids.Record(func(out []byte) []byte { return append(out, record.Identity...) })
+	if record.Err != nil {
+		object = object.With("$unparsed", record.Raw)
+	}
+	return decoded{value: object, digest: digest, size: expansion * len(record.Raw), damage: record.Err}
 }
 
 func (d *decoder) row(fields []string) *value.Object {

@@ -22,6 +22,9 @@ const (
 	MaxUnpacked = 10 << 30
 )
 
+// minCutSample is the size from which the sample of a preview may be the start of a larger file.
+const minCutSample = 2<<20 - 64<<10
+
 // maxSkipLast limits the records that are held back because they may be below the table.
 const maxSkipLast = 100
 
@@ -53,7 +56,7 @@ func open(run *pipeline.Run, name string, content *io.SectionReader, settings Se
 		return nil, invalid("source.skip_last must be between 0 and %d", maxSkipLast)
 	}
 	in := &Input{run: run, settings: settings}
-	if in.options, err = settings.options(run.TempDir); err != nil {
+	if in.options, err = settings.options(run.TempDir, run.Preview && content.Size() >= minCutSample); err != nil {
 		return nil, InputError(err)
 	}
 	in.source = records.Source{Name: name, Content: content, MaxSize: MaxUnpacked, Stage: in.stage, EntryCharset: settings.EntryCharset}

@@ -5,8 +5,12 @@ import (
 	"io"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/payload/records"
+	"signalbox.internal/node/internal/runtime/pipeline/layout"
+	"signalbox.internal/node/internal/runtime/pipeline/source/parent"
+	"signalbox.internal/node/library/edi"
 	"signalbox.internal/odb"
 )
 
@@ -29,6 +33,10 @@ type Settings struct {
 	BytePositions bool   `json:"bytePositions,omitzero"`
 	RecordLength  int    `json:"recordLength,omitzero"`
 
+	Layout      []model.Line    `json:"layout,omitzero"`
+	MessageType string          `json:"messageType,omitzero"`
+	Parent      parent.Settings `json:"parent,omitzero"`
+
 	// ExactHL7 means that HL7 messages have their layout, so that they can be forwarded byte for byte.
 	ExactHL7 bool `json:"exactHl7,omitzero"`
 
@@ -41,8 +49,25 @@ type Settings struct {
 
 func (s *Settings) isTree() bool { return s.Format == payload.JSON || s.Format == payload.XML }
 
-// options returns those of a file channel with the same settings.
-func (s *Settings) options(tempDir string) (records.Options, error) {
+// IsVerified reports whether each file proves in a pass of its own that it is complete.
+func (s *Settings) IsVerified() bool { return len(s.Layout) > 0 || edi.IsStandard(s.Format) }
+
+// layoutFormat returns the format of a file that [Settings.IsVerified].
+func (s *Settings) layoutFormat(isPartial bool) records.Format {
+	r := layout.Reading{Format: s.Format, Parent: s.Parent, Decimal: s.Decimal, MessageType: s.MessageType, IsPartial: isPartial}
+	if edi.IsStandard(s.Format) {
+		return layout.New(s.Layout).Segments(r)
+	}
+	if len(s.Records) > 0 {
+		r.Records = s.Records[len(s.Records)-1]
+	}
+	format := layout.New(s.Layout).Lines(r)
+	format.Extensions = payload.FormatOf(s.Format).Extensions
+	return format
+}
+
+// options returns those of a file channel with the same settings. isPartial means that the content may be only the start of a file.
+func (s *Settings) options(tempDir string, isPartial bool) (records.Options, error) {
 	spec := &odb.ChannelSpec{
 		Body: s.Format, MaxBody: maxRecord, XML: odb.XMLRules{Strip: true},
 		CSV:  odb.CSVRules{Delimiter: cmp.Or(s.Delimiter, "auto"), Quote: cmp.Or(s.Quote, "auto"), Skip: s.Skip, Decimal: s.Decimal, RejectErrorCells: true},
@@ -63,6 +88,9 @@ func (s *Settings) options(tempDir string) (records.Options, error) {
 	if s.isTree() && len(s.Records) == 0 || !format.HasRecords() {
 		format.Read = func(r io.Reader, o records.Options) (records.Reader, error) { return readDocument(rules, r, o) }
 		options.Formats = append([]records.Format{format}, options.Formats...)
+	}
+	if s.IsVerified() {
+		options.Formats = append([]records.Format{s.layoutFormat(isPartial)}, options.Formats...)
 	}
 	if s.Format == payload.XLSX {
 		format.Workbook = records.NewStrictSheet

@@ -34,7 +34,7 @@ func newRowSorter(input *Input, index int, rows *body) *rowSorter {
 	return &rowSorter{
 		summary: summary{input: input, index: index, toRow: rowReader(d, records.Record{})},
 		rows:    rows, toRow: rowReader(d, records.Record{}),
-		isTable: slices.Contains([]string{payload.CSV, payload.XLSX, "fixed"}, d.Format),
+		isTable: slices.Contains([]string{payload.CSV, payload.XLSX, "fixed"}, d.Format) && !input.settings.IsVerified(),
 	}
 }
 

@@ -3,6 +3,7 @@ package reader
 import (
 	"signalbox.internal/node/internal/payload"
 	"signalbox.internal/node/internal/payload/records"
+	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/library/ordered"
 )
 
@@ -15,7 +16,7 @@ func (r *recordValues) set(format string, record any) {
 		record, _ = ordered.Decode([]byte(text)) //nolint:errcheck // the run rejects an invalid record
 	}
 	switch v := record.(type) {
-	case *records.TextRow, *ordered.Object:
+	case *records.TextRow, *ordered.Object, *value.Object:
 		r.record = record
 	case []string:
 		r.record = numbered(v)
@@ -32,8 +33,12 @@ func (r *recordValues) set(format string, record any) {
 // Visit implements [notation.Record].
 func (r *recordValues) Visit(path []string, visit func(value any)) { visitPath(r.record, path, visit) }
 
-func visitPath(value any, path []string, visit func(value any)) {
-	switch v := value.(type) {
+func visitPath(field any, path []string, visit func(value any)) {
+	switch v := field.(type) {
+	case *value.Object:
+		if len(path) > 0 {
+			visitPath(v.Get(path[0]), path[1:], visit)
+		}
 	case *records.TextRow:
 		if len(path) == 1 {
 			visit(v.Field(path[0]))

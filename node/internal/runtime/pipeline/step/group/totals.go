@@ -41,23 +41,23 @@ func (g *Grouping) addToTotals(m *member) (err error) {
 		if v == nil {
 			continue
 		}
-		if err := g.fold(&g.open.totals[i], spec, v); err != nil {
+		if err := g.open.totals[i].fold(g.run, spec, v); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (g *Grouping) fold(t *total, spec *pipeline.Total, v any) (err error) {
+func (t *total) fold(run *pipeline.Run, spec *pipeline.Total, v any) (err error) {
 	t.count++
 	switch {
 	case spec.Op == "sum":
-		t.sum, err = g.add(cmp.Or(t.sum, "0"), v)
+		t.sum, err = addExactly(run, cmp.Or(t.sum, "0"), v)
 	case t.best == nil:
 		t.best = v
 	case spec.Op == "min" || spec.Op == "max":
 		var order int
-		order, err = g.compare(spec.Type, v, t.best)
+		order, err = compareValues(run, spec.Type, v, t.best)
 		if spec.Op == "min" && order < 0 || spec.Op == "max" && order > 0 {
 			t.best = v
 		}
@@ -65,18 +65,18 @@ func (g *Grouping) fold(t *total, spec *pipeline.Total, v any) (err error) {
 	return err
 }
 
-// add is the operation decimal.add, which handles what is not a decimal text, and reports errors.
-func (g *Grouping) add(sum string, v any) (string, error) {
+// addExactly is the operation decimal.add, which handles what is not a decimal text, and reports errors.
+func addExactly(run *pipeline.Run, sum string, v any) (string, error) {
 	if next, ok := library.Calculate("decimal.add", sum, value.AsString(v), 0); ok {
 		return next, nil
 	}
-	result, err := g.run.Do("decimal.add", value.Of("a", sum, "b", v))
+	result, err := run.Do("decimal.add", value.Of("a", sum, "b", v))
 	return value.AsString(result), err
 }
 
-// compare returns -1, 0 or 1 as a is less than, equal to or greater than b. Values without a type are numbers. The others
+// compareValues returns -1, 0 or 1 as a is less than, equal to or greater than b. Values without a type are numbers. The others
 // have the order that conditions apply to them.
-func (g *Grouping) compare(valueType string, a, b any) (int, error) {
+func compareValues(run *pipeline.Run, valueType string, a, b any) (int, error) {
 	if valueType != "" {
 		return compareAs(valueType, a, b), nil
 	}
@@ -85,7 +85,7 @@ func (g *Grouping) compare(valueType string, a, b any) (int, error) {
 	if errX == nil && errY == nil {
 		return x.Cmp(y), nil
 	}
-	result, err := g.run.Do("decimal.cmp", value.Of("a", a, "b", b))
+	result, err := run.Do("decimal.cmp", value.Of("a", a, "b", b))
 	return value.AsInt(result), err
 }
 

@@ -3,8 +3,10 @@ package file
 
 import (
 	"cmp"
+	"slices"
 
 	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/field"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/internal/runtime/pipeline/target/output"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
@@ -23,6 +25,8 @@ type Options struct {
 	Connection string `json:"connection"`
 	// Reserve means that another target replaces files, possibly in the same folder, so this one must reserve its names.
 	Reserve bool `json:"reserve,omitzero"`
+	// DeliveredBy names the last target of a workbook that this one adds sheets to.
+	DeliveredBy string `json:"deliveredBy,omitzero"`
 }
 
 // New returns a writer that writes files atomically. An existing file with the same content counts as written.
@@ -31,10 +35,16 @@ func New(options Options) pipeline.Writer {
 	o.IfExists = cmp.Or(o.IfExists, fail)
 	writer := output.New(o.Options, func(run *pipeline.Run) (output.Deliver, error) { return newDestination(run, o).write, nil })
 	writer.Intent = &pipeline.Intent{Kind: "file", Settings: value.Of("connection", o.Connection, "if_exists", o.IfExists).Merge(o.Settings())}
-	if writer.Run == nil {
+	writer.Intent.Render, writer.Intent.DeliveredBy = o.Render(), o.DeliveredBy
+	switch {
+	case writer.Run == nil:
 		if o.IfExists != rename {
 			writer.CheckPreview = o.checkDistinctNames
 		}
+		writer.Intent.Combine = combineFiles
+		return writer
+	case o.DeliveredBy != "":
+		writer.Run.Start = startNothing
 		return writer
 	}
 	writer.Intent.OfRun = func(run *pipeline.Run) (*value.Object, error) {
@@ -49,6 +59,27 @@ func New(options Options) pipeline.Writer {
 		return newDestination(run, o).arrived(name, key)
 	}
 	return writer
+}
+
+// startNothing prevents a target whose sheets another one delivers from writing an empty file.
+func startNothing(*pipeline.Run) (*pipeline.Collector, error) {
+	return &pipeline.Collector{Add: func([]any) error { return nil }, Finish: func(string) error { return nil }}, nil
+}
+
+// combineFiles joins the rows of the results that name the same file.
+func combineFiles(results []any) (files []any) {
+	indexes := map[string]int{}
+	for _, result := range results {
+		name := value.AsString(value.Get(result, "name"))
+		i, isKnown := indexes[name]
+		if !isKnown {
+			indexes[name], files = len(files), append(files, result)
+			continue
+		}
+		rows := slices.Concat(field.List(value.Get(files[i], "content")), field.List(value.Get(result, "content")))
+		files[i] = value.AsObject(files[i]).With("content", rows)
+	}
+	return files
 }
 
 // previewedName is a file's name in one target.

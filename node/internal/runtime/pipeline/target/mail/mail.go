@@ -41,6 +41,9 @@ func New(options Options) pipeline.Writer {
 	writer.Intent = &pipeline.Intent{
 		Kind: "mail", Settings: value.Of("connection", o.Connection, "attachment", attachment, "table", table), OfRun: o.ofRun,
 	}
+	if o.Attachment != nil {
+		writer.Intent.Render = o.Attachment.Render()
+	}
 	return writer
 }
 

@@ -14,12 +14,7 @@ import (
 
 const maxCellLength = 32_767
 
-var (
-	notAFile = reject.Reason{
-		Code: "not_file", Text: "the record is not a file; the format bytes requires a source with the same format",
-	}
-	cellTooLong = reject.Reason{Code: "cell_too_long", Text: "{field} has more than {limit} characters, the limit of a cell"}
-)
+var cellTooLong = reject.Reason{Code: "cell_too_long", Text: "{field} has more than {limit} characters, the limit of a cell"}
 
 // checkFile rejects a result that is a whole file.
 func (w *writer) checkFile(run *pipeline.Run, result any) error {
@@ -27,10 +22,10 @@ func (w *writer) checkFile(run *pipeline.Run, result any) error {
 		return err
 	}
 	if w.Format == "bytes" {
-		if _, ok := value.AsBlob(value.Get(result, "content")); !ok {
-			return notAFile.New()
-		}
-		return nil
+		return checkBytes(value.Get(result, "content"))
+	}
+	if w.lines != nil {
+		w.checked = w.newLineWriter()
 	}
 	for rows, err := range PartsOf(run, result) {
 		if err != nil {
@@ -41,6 +36,9 @@ func (w *writer) checkFile(run *pipeline.Run, result any) error {
 				return err
 			}
 		}
+	}
+	if w.lines != nil {
+		return w.checkEnds(run, value.Get(result, "frame"))
 	}
 	return nil
 }
@@ -58,12 +56,14 @@ func (w *writer) checkRow(run *pipeline.Run, row any) (err error) {
 		}
 	}
 	switch {
+	case w.lines != nil:
+		err = w.checkBody(row)
 	case w.Format == "csv" && w.For == "":
 		err = checkNoFormula(value.AsObject(row), w.Columns == nil)
 	case w.Format == "xml":
 		err = checkXML(run, row)
 	case w.Format == "xlsx":
-		err = checkCells(value.AsObject(row))
+		err = w.checkSheetRow(row)
 	}
 	if err != nil || isUTF8(w.charset) {
 		return err

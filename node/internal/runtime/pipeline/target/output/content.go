@@ -6,16 +6,14 @@ import (
 	"regexp"
 	"unicode/utf8"
 
-	"signalbox.internal/node/internal/payload/fileops"
-	"signalbox.internal/node/internal/payload/xlsx"
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/service"
 )
 
-// layout is the form of one file.
-type layout struct {
+// form says how the rows of one file are written.
+type form struct {
 	mediaType  string
 	head, tail string
 	// isBinary means that the rows are already in their character set.
@@ -48,25 +46,33 @@ func appendElement(out []byte, row any, isFirst bool) ([]byte, error) {
 	return value.Append(out, row), nil
 }
 
-func (w *writer) layoutOf(run *pipeline.Run, isSingle bool, id string) (layout, error) {
+func (w *writer) formOf(run *pipeline.Run, isSingle bool, id string) (form, error) {
 	switch {
 	case w.Format == "csv":
-		return csvLayout(&w.Options)
+		return csvForm(&w.Options)
 	case w.Format == "xml":
-		return xmlLayout(run, &w.Options, isSingle)
+		return xmlForm(run, &w.Options, isSingle)
 	case w.Format == "hl7":
-		return hl7Layout(run, &w.HL7Completion, id), nil
+		return hl7Form(run, &w.HL7Completion, id), nil
 	case w.Format != "json":
-		return layout{mediaType: "application/jsonl", row: appendLine}, nil
+		return form{mediaType: "application/jsonl", row: appendLine}, nil
 	case isSingle:
-		return layout{mediaType: "application/json", row: appendLine}, nil
+		return form{mediaType: "application/json", row: appendLine}, nil
 	}
-	return layout{mediaType: "application/json", head: "[", row: appendElement, tail: "]\n"}, nil
+	return form{mediaType: "application/json", head: "[", row: appendElement, tail: "]\n"}, nil
 }
 
-// content is a file that is being written.
+// document is a file that is being written.
+type document interface {
+	add(rows []any) error
+	// finish returns the file, which the caller must release.
+	finish() (service.Blob, error)
+	discard()
+}
+
+// content is a document whose rows go straight to its blob.
 type content struct {
-	layout
+	form
 	blob     *service.BlobWriter
 	charset  string
 	buffer   *[]byte // has what the blob still lacks
@@ -74,12 +80,22 @@ type content struct {
 	hasBytes bool // the blob does
 }
 
-// begin starts a file. A single one has one document instead of a list. id is the same in a retry.
-func (w *writer) begin(run *pipeline.Run, buffer *[]byte, isSingle bool, id string) (*content, error) {
-	form, err := w.layoutOf(run, isSingle, id)
+// begin starts a file. A single one has one document instead of a list. id is the same in a retry. frame is for a layout.
+func (w *writer) begin(run *pipeline.Run, buffer *[]byte, isSingle bool, id string, frame any) (document, error) {
+	switch {
+	case w.Format == "xlsx":
+		return w.newWorkbook(run), nil
+	case w.lines != nil:
+		return w.newLineFile(run, frame), nil
+	}
+	form, err := w.formOf(run, isSingle, id)
 	if err != nil {
 		return nil, err
 	}
+	return w.newContent(run, buffer, form)
+}
+
+func (w *writer) newContent(run *pipeline.Run, buffer *[]byte, form form) (*content, error) {
 	mediaType := form.mediaType
 	if !form.isBinary {
 		mediaType += "; charset=" + cmp.Or(w.charset, "utf-8")
@@ -89,7 +105,7 @@ func (w *writer) begin(run *pipeline.Run, buffer *[]byte, isSingle bool, id stri
 		return nil, err
 	}
 	*buffer = append((*buffer)[:0], form.head...)
-	return &content{layout: form, blob: blob, charset: w.charset, buffer: buffer}, nil
+	return &content{form: form, blob: blob, charset: w.charset, buffer: buffer}, nil
 }
 
 func (c *content) add(rows []any) (err error) {
@@ -165,21 +181,12 @@ func (c *content) end() (err error) {
 	return c.flush()
 }
 
-// finish returns a file, which the caller must release.
-func (w *writer) finish(run *pipeline.Run, file *content) (service.Blob, error) {
-	if err := file.end(); err != nil {
-		file.blob.Discard()
+func (c *content) finish() (service.Blob, error) {
+	if err := c.end(); err != nil {
+		c.discard()
 		return service.Blob{}, err
 	}
-	blob, err := file.blob.Finish()
-	if err != nil || w.Format != "xlsx" {
-		return blob, err
-	}
-	defer run.Blobs.Release(blob)
-	columns := make([]xlsx.Column, len(w.Columns))
-	for i, column := range w.Columns {
-		columns[i] = xlsx.Column{Title: column.Name, Type: xlsx.Type(column.Type)}
-	}
-	workbook, err := fileops.WorkbookOf(run.Context, run.Blobs, blob, w.Sheet, columns)
-	return workbook, pipeline.LibraryError(err)
+	return c.blob.Finish()
 }
+
+func (c *content) discard() { c.blob.Discard() }

@@ -145,16 +145,16 @@ type csvTable struct {
 	places []int        // the index of each column in it, or -1
 }
 
-func csvLayout(o *Options) (layout, error) {
+func csvForm(o *Options) (form, error) {
 	t := &csvTable{options: o, format: library.CSVFormat{CRLF: o.lineEnd() == "crlf"}, escapes: o.For == Spreadsheet}
 	for i, r := range o.Delimiter {
 		if i > 0 {
-			return layout{}, pipeline.LibraryError(fault.New(fault.Arguments, `argument "delimiter" must be a single character`))
+			return form{}, pipeline.LibraryError(fault.New(fault.Arguments, `argument "delimiter" must be a single character`))
 		}
 		t.format.Delimiter = r
 	}
 	_, err := library.FormatCSV(nil, t.format)
-	return layout{mediaType: "text/csv", head: byteOrderMark(o), prepare: t.prepare, row: t.appendRow}, pipeline.LibraryError(err)
+	return form{mediaType: "text/csv", head: byteOrderMark(o), prepare: t.prepare, row: t.appendRow}, pipeline.LibraryError(err)
 }
 
 // prepare writes the header before the first rows, and rejects later ones that have further fields.

@@ -79,8 +79,8 @@ func (c *HL7Completion) WithSetIDs(message any) any {
 	return value.AsObject(message).With("segments", segments)
 }
 
-// hl7Layout is that of a file of messages. Those whose MSH-10 was emptied get one from key and their position.
-func hl7Layout(run *pipeline.Run, completion *HL7Completion, key string) layout {
+// hl7Form is that of a file of messages. Those whose MSH-10 was emptied get one from key and their position.
+func hl7Form(run *pipeline.Run, completion *HL7Completion, key string) form {
 	count, lacksLineEnd := 0, false
 	row := func(out []byte, message any, _ bool) ([]byte, error) {
 		if lacksLineEnd {
@@ -94,5 +94,5 @@ func hl7Layout(run *pipeline.Run, completion *HL7Completion, key string) layout 
 		lacksLineEnd = len(data) == 0 || data[len(data)-1] != '\r' && data[len(data)-1] != '\n'
 		return append(out, data...), err
 	}
-	return layout{mediaType: "x-application/hl7-v2+er7", isBinary: true, row: row}
+	return form{mediaType: "x-application/hl7-v2+er7", isBinary: true, row: row}
 }

@@ -4,8 +4,10 @@ package output
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 
+	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
@@ -15,7 +17,7 @@ const Spreadsheet = "spreadsheet"
 
 // Options are the settings of a file or an attachment.
 type Options struct {
-	Format string `json:"format"` // csv, xlsx, json, jsonl, xml, hl7 or bytes
+	Format string `json:"format"` // csv, xlsx, fixed, json, jsonl, xml, hl7 or bytes
 	// Name selects one file per run, whose results are its rows. Otherwise each result is a file, {name, content}.
 	Name pipeline.MetaFunc[string] `json:"-"`
 	// Columns are those of csv and xlsx. With nil, they are the fields of the rows.
@@ -31,12 +33,37 @@ type Options struct {
 	IfExists string `json:"ifExists,omitzero"` // fail, replace or rename
 	PGP      *PGP   `json:"pgp,omitzero"`
 	HL7Completion
+
+	// Layout makes each row a tree of lines.
+	Layout []model.Line `json:"layout,omitzero"`
+	// Frame returns the fields of its top-level lines that occur once. A result that is a file has them as frame.
+	Frame   pipeline.MetaFunc[any] `json:"-"`
+	Numbers []string               `json:"numbers,omitzero"` // see [layout.Writing]
+	Comma   bool                   `json:"comma,omitzero"`   // likewise
+
+	// NamesSheets means that each row of a workbook is {sheet, part, row}. part is its index in Earlier, or follows those.
+	NamesSheets bool `json:"namesSheets,omitzero"`
+	// Earlier describes the rows of the earlier targets that share the workbook.
+	Earlier []Part `json:"earlier,omitzero"`
+}
+
+// Part describes the rows that one target adds to a workbook.
+type Part struct {
+	Sheet   string       `json:"sheet,omitzero"` // empty if it is a template
+	Columns []Column     `json:"columns,omitzero"`
+	Layout  []model.Line `json:"layout,omitzero"`
+}
+
+// Parts returns those of a workbook, which end with the target's own.
+func (o *Options) Parts() []Part {
+	return append(slices.Clip(o.Earlier), Part{o.Sheet, o.Columns, o.Layout})
 }
 
 // Column is a column of a table.
 type Column struct {
-	Name string `json:"name"`
-	Type string `json:"type,omitzero"` // number or date
+	Name   string `json:"name"`
+	Type   string `json:"type,omitzero"`   // number or date
+	Format string `json:"format,omitzero"` // of its cells
 }
 
 // PGP names the keys that protect a file.
@@ -75,7 +102,7 @@ func (o *Options) Settings() *value.Object {
 		for i, column := range o.Columns {
 			names[i] = column.Name
 			if o.Format == "xlsx" && column.Type != "" {
-				names[i] = column.Name + " (" + column.Type + ")"
+				names[i] = column.Name + " (" + strings.TrimSpace(column.Type+" "+column.Format) + ")"
 			}
 		}
 		columns = names
@@ -85,6 +112,12 @@ func (o *Options) Settings() *value.Object {
 	}
 	settings := value.Of("format", o.Format, "per", per, "columns", columns, "charset", strings.ToLower(cmp.Or(o.Charset, "utf-8")),
 		"sheet", optional(o.Sheet), "root", optional(o.Root), "pgp", protection)
+	if o.Layout != nil {
+		settings = settings.With("layout", value.From(o.Layout))
+	}
+	if o.Format == "fixed" {
+		return settings.With("line_end", o.lineEnd())
+	}
 	if o.Format != "csv" {
 		return settings
 	}

@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/field"
+	"signalbox.internal/node/internal/runtime/pipeline/layout"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/service"
 )
@@ -23,11 +24,27 @@ type writer struct {
 	Options
 	charset     string // of the blob's text; empty unless one is set
 	destination func(run *pipeline.Run) (Deliver, error)
+
+	lines   *layout.Layout   // of fixed or csv, if it has one
+	checked *layout.Writer   // for the rows that are checked
+	sheets  []*layout.Layout // by the index of a workbook's part; nil for one without
+}
+
+func newWriter(options Options) *writer {
+	w := &writer{Options: options, charset: charsetOf(&options)}
+	if w.Format == "xlsx" {
+		w.prepareSheets()
+	} else if w.Layout != nil {
+		w.lines = layout.New(w.Layout)
+		w.checked = w.newLineWriter()
+	}
+	return w
 }
 
 // New returns a writer that builds files, and passes them to the function that start returns.
 func New(options Options, start func(run *pipeline.Run) (Deliver, error)) pipeline.Writer {
-	w := &writer{Options: options, charset: charsetOf(&options), destination: start}
+	w := newWriter(options)
+	w.destination = start
 	if w.Name == nil {
 		return pipeline.Writer{Request: &pipeline.RequestWriter{Start: w.startPerRecord}, Check: w.checkFile, Show: w.showFile}
 	}
@@ -62,14 +79,18 @@ func (w *writer) startPerRun(run *pipeline.Run) (*pipeline.Collector, error) {
 	if err != nil {
 		return nil, run.Failing(err)
 	}
-	file, err := w.begin(run, new([]byte), false, run.Meta.Text("run")+" "+name)
+	frame, err := w.frameOfRun(run)
+	if err != nil {
+		return nil, run.Failing(err)
+	}
+	file, err := w.begin(run, new([]byte), false, run.Meta.Text("run")+" "+name, frame)
 	if err != nil {
 		return nil, err
 	}
 	finish := func(key string) error {
-		blob, err := w.finish(run, file)
+		blob, err := file.finish()
 		if err != nil {
-			return err
+			return run.Failing(err)
 		}
 		defer run.Blobs.Release(blob)
 		return w.protect(run, blob, name, func(named service.Blob) error { return run.Failing(deliver(named, key, nil)) })
@@ -84,8 +105,8 @@ func (w *writer) startPerRecord(run *pipeline.Run) (pipeline.Send, error) {
 	}
 	var buffer []byte
 	return func(result any, key, _ string) (_ any, err error) {
-		blob, _ := value.AsBlob(value.Get(result, "content"))
-		if w.Format != "bytes" {
+		blob, isReceived := value.AsBlob(value.Get(result, "content"))
+		if w.Format != "bytes" || !isReceived {
 			if blob, err = w.build(run, &buffer, result, key); err != nil {
 				return nil, err
 			}
@@ -98,8 +119,11 @@ func (w *writer) startPerRecord(run *pipeline.Run) (pipeline.Send, error) {
 
 // build returns the file of one result.
 func (w *writer) build(run *pipeline.Run, buffer *[]byte, result any, key string) (service.Blob, error) {
+	if w.Format == "bytes" {
+		return decodedFile(run, result)
+	}
 	_, isList := value.Get(result, "content").([]any)
-	file, err := w.begin(run, buffer, !isList, key)
+	file, err := w.begin(run, buffer, !isList, key, value.Get(result, "frame"))
 	if err != nil {
 		return service.Blob{}, err
 	}
@@ -108,11 +132,11 @@ func (w *writer) build(run *pipeline.Run, buffer *[]byte, result any, key string
 			err = file.add(rows)
 		}
 		if err != nil {
-			file.blob.Discard()
+			file.discard()
 			return service.Blob{}, err
 		}
 	}
-	return w.finish(run, file)
+	return file.finish()
 }
 
 // protect names a file, applies PGP and passes it to send.
@@ -159,8 +183,8 @@ func (w *writer) show(content any) (_ any, err error) {
 	rows, isList := content.([]any)
 	switch {
 	case w.Format == "bytes":
-		return value.Of("size", value.Get(content, "size")), nil
-	case w.Format != "hl7" && w.Format != "csv":
+		return showBytes(content)
+	case w.Format != "hl7" && w.Format != "csv", w.lines != nil:
 		return content, nil
 	case isList:
 		shown := make([]any, len(rows))

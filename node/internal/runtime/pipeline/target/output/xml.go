@@ -8,8 +8,8 @@ import (
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
 
-func xmlLayout(run *pipeline.Run, o *Options, isSingle bool) (layout, error) {
-	form := layout{
+func xmlForm(run *pipeline.Run, o *Options, isSingle bool) (form, error) {
+	form := form{
 		mediaType: "application/xml",
 		head:      `<?xml version="1.0" encoding="` + cmp.Or(o.Charset, "UTF-8") + "\"?>\n",
 		row:       func(out []byte, row any, _ bool) ([]byte, error) { return appendXML(run, out, row) },
