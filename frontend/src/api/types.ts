@@ -5903,11 +5903,60 @@ export interface IntegrationHL7 {
   on_no_ack?: string;
 }
 
+/** Line is one kind of line in a file with several. In EDI, it is a segment that starts a loop, and in a workbook a kind of row. */
+export interface IntegrationLine {
+  name: string;
+  /** its prefix, or its first cell; the columns follow it */
+  starts?: string;
+  /** the earlier line to which it belongs */
+  under?: string;
+  /** exactly one per file or parent, at its listed place */
+  once?: boolean;
+  /** in a workbook */
+  bold?: boolean;
+  columns?: IntegrationColumn[];
+}
+
+/** Column is a part of a [Line]. One without a name is filler. */
+export interface IntegrationColumn {
+  name?: string;
+  /** of fixed-width text */
+  width?: number;
+  /** the implied decimal places of a number */
+  decimals?: number;
+  /** leading (the default; only a minus is written) or trailing */
+  sign?: string;
+  /** left or right; default: right for a number */
+  align?: string;
+  /** one character; default: 0 before a number, and otherwise a space */
+  fill?: string;
+  total?: IntegrationLineTotal;
+}
+
+/** LineTotal is a value that is computed when writing, and verified when reading. */
+export interface IntegrationLineTotal {
+  /** count or sum */
+  op: string;
+  from?: string[];
+}
+
+/** LineExample has what a sample shows of one [Line]. */
+export interface IntegrationLineExample {
+  /** of the sample's lines that have its prefix */
+  count: number;
+  /** the first few */
+  texts: string[];
+  /** of the first, by column */
+  cells?: string[];
+}
+
 /** List adds the elements of a list that meet a condition, in an order, as $NAME[]. With Pick, it adds one as $NAME. */
 export interface IntegrationList {
   from: string;
   where?: IntegrationCondition;
   sort?: IntegrationSort[];
+  by?: string[];
+  totals?: IntegrationTotal[];
   /** only, which rejects a record with several; first or last */
   pick?: string;
   /** with Pick: reject (the default), skip or empty */
@@ -6006,6 +6055,10 @@ export interface IntegrationSource {
   min_records?: number;
   /** of the names in a zip archive that are not in Unicode */
   entry_charset?: string;
+  /** the kinds of line in fixed or csv, or the loops of edifact and x12 */
+  layout?: IntegrationLine[];
+  /** of edifact and x12, such as ORDERS or 850; a file with another one fails */
+  message_type?: string;
   fields?: IntegrationSourceField[];
 }
 
@@ -6277,12 +6330,13 @@ export interface IntegrationSOAP {
 export interface IntegrationOutput {
   /** a template, as in [Value] */
   name: string;
-  /** csv, xlsx, json, jsonl, xml, hl7 or bytes */
+  /** csv, xlsx, fixed, json, jsonl, xml, hl7 or bytes */
   format: string;
   /** run (the default), or record, which after a group step is a group */
   per?: string;
   delimiter?: string;
   charset?: string;
+  /** a template */
   sheet?: string;
   /** the XML element around the results */
   root?: string;
@@ -6295,8 +6349,10 @@ export interface IntegrationOutput {
   for?: string;
   /** of CSV; default: true */
   header?: boolean;
-  /** of CSV: lf or crlf; default: crlf for a spreadsheet, otherwise lf */
+  /** of csv and fixed: lf or crlf; default: crlf for a spreadsheet, otherwise lf */
   line_end?: string;
+  /** of fixed, csv and xlsx; each field is then LINE.COLUMN */
+  layout?: IntegrationLine[];
 }
 
 /** PGP names the keys for a file. */
@@ -6417,6 +6473,8 @@ export interface IntegrationField {
   round?: number;
   /** decimal mark or date pattern, if Quoted */
   write?: string;
+  /** the number format of a workbook's column, such as #,##0.00 */
+  cell_format?: string;
   /** the optional elements around it, each as the length of its path */
   groups?: number[];
   required_in_group?: boolean;
@@ -6513,8 +6571,10 @@ export interface IntegrationAnalyzeRequest {
   detect?: boolean;
   /** new paths by old path; every use outside expressions is replaced, and appending [] marks an element as repeated */
   rename?: Record<string, string>;
-  /** a new value of source.records, to which all paths are adapted; an error if the model uses a field outside that list */
+  /** a new value of source.records, to which all paths are adapted */
   records?: string;
+  /** replace source.layout with a proposal */
+  layout?: boolean;
 }
 
 /** Analysis is the result of an [AnalyzeRequest]. */
@@ -6537,6 +6597,8 @@ export interface IntegrationAnalysis {
   removed: string[];
   /** for a removed path, the added one that probably replaces it */
   renamed?: Record<string, string>;
+  /** for each entry of source.layout */
+  lines?: IntegrationLineExample[];
 }
 
 /** DescribeRequest asks for the fields of one target or lookup. */
@@ -6570,6 +6632,8 @@ export interface IntegrationDescription {
   /** how to configure each security scheme of the document */
   authentication?: string[];
   warnings?: string[];
+  /** of the target's example, for each entry of its layout */
+  lines?: IntegrationLineExample[];
 }
 
 /** Operation is an operation that a target can call. */
@@ -6600,6 +6664,8 @@ export interface IntegrationPreview {
   error?: string;
   /** by the path of a field, what to set in a new condition on it: type if it is ordered, and ignore_case */
   conditions?: Record<string, IntegrationCondition>;
+  /** for EDI, the usual name of a segment, a value, or VALUE=CODE */
+  terms?: Record<string, string>;
 }
 
 /** PreviewData is the sample after each part of an integration. */
@@ -6634,6 +6700,24 @@ export interface IntegrationPreviewStage {
   records: unknown[];
   /** its parts that have errors were skipped */
   incomplete?: boolean;
+  /** of a target with a layout or with several sheets */
+  files?: IntegrationPreviewFile[];
+}
+
+/** PreviewFile is the start of a text, or of one sheet of a workbook. */
+export interface IntegrationPreviewFile {
+  /** empty for the file of a whole run */
+  name?: string;
+  text?: string;
+  sheet?: string;
+  columns?: string[];
+  rows?: IntegrationPreviewRow[];
+}
+
+/** PreviewRow is a row of a sheet. */
+export interface IntegrationPreviewRow {
+  cells: string[];
+  bold?: boolean;
 }
 
 /** PreviewRejection is an invalid record of a sample. */

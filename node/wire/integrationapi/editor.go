@@ -56,7 +56,8 @@ type AnalyzeRequest struct {
 	Detect bool              `json:"detect,omitempty" jsonschema:"also propose the format, character set, list of records and file pattern; set it for a new sample"`
 	Rename map[string]string `json:"rename,omitempty" jsonschema:"new paths by old path; every use outside expressions is replaced, and appending [] marks an element as repeated"`
 
-	Records *string `json:"records,omitempty" jsonschema:"a new value of source.records, to which all paths are adapted; an error if the model uses a field outside that list"`
+	Records *string `json:"records,omitempty" jsonschema:"a new value of source.records, to which all paths are adapted"`
+	Layout  bool    `json:"layout,omitempty" jsonschema:"replace source.layout with a proposal"`
 }
 
 // Analysis is the result of an [AnalyzeRequest].
@@ -70,6 +71,8 @@ type Analysis struct {
 	Added     []string          `json:"added" jsonschema:"paths that the request's model lacks, if it has any fields"`
 	Removed   []string          `json:"removed" jsonschema:"expected paths that the sample lacks"`
 	Renamed   map[string]string `json:"renamed,omitempty" jsonschema:"for a removed path, the added one that probably replaces it"`
+
+	Lines []model.LineExample `json:"lines,omitempty" jsonschema:"for each entry of source.layout"`
 }
 
 // DescribeRequest asks for the fields of one target or lookup.
@@ -92,6 +95,8 @@ type Description struct {
 	URL            string      `json:"url,omitempty" jsonschema:"the document's server"`
 	Authentication []string    `json:"authentication,omitempty" jsonschema:"how to configure each security scheme of the document"`
 	Warnings       []string    `json:"warnings,omitempty"`
+
+	Lines []model.LineExample `json:"lines,omitempty" jsonschema:"of the target's example, for each entry of its layout"`
 }
 
 // Operation is an operation that a target can call.
@@ -117,6 +122,8 @@ type Preview struct {
 	Error    string            `json:"error,omitempty" jsonschema:"why the sample fails as a whole"`
 
 	Conditions map[string]model.Condition `json:"conditions,omitempty" jsonschema:"by the path of a field, what to set in a new condition on it: type if it is ordered, and ignore_case"`
+
+	Terms map[string]string `json:"terms,omitempty" jsonschema:"for EDI, the usual name of a segment, a value, or VALUE=CODE"`
 }
 
 // PreviewData is the sample after each part of an integration.
@@ -146,6 +153,23 @@ type PreviewStage struct {
 	Count      int               `json:"count"`
 	Records    []json.RawMessage `json:"records" jsonschema:"the first 100"`
 	Incomplete bool              `json:"incomplete,omitempty" jsonschema:"its parts that have errors were skipped"`
+
+	Files []PreviewFile `json:"files,omitempty" jsonschema:"of a target with a layout or with several sheets"`
+}
+
+// PreviewFile is the start of a text, or of one sheet of a workbook.
+type PreviewFile struct {
+	Name    string       `json:"name,omitempty" jsonschema:"empty for the file of a whole run"`
+	Text    string       `json:"text,omitempty"`
+	Sheet   string       `json:"sheet,omitempty"`
+	Columns []string     `json:"columns,omitempty"`
+	Rows    []PreviewRow `json:"rows,omitempty"`
+}
+
+// PreviewRow is a row of a sheet.
+type PreviewRow struct {
+	Cells []string `json:"cells"`
+	Bold  bool     `json:"bold,omitempty"`
 }
 
 // PreviewRejection is an invalid record of a sample.

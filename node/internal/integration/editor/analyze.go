@@ -56,12 +56,13 @@ func (e Editor) analyze(ctx context.Context, in integrationapi.AnalyzeRequest, o
 	if err := checkSample(*source, s); err != nil {
 		return err
 	}
-	e.detect(ctx, in.Detect, s, out)
-	if source.Format == "fixed" && source.Columns == "" {
-		const message = "the sample has fixed-width lines, which do not show where a column ends; enter the columns, such as sku:1-8,name:30"
-		out.Questions = append(out.Questions, model.Problem{At: "source.columns", Code: "fixed_columns", Message: message})
+	e.detect(ctx, in, s, out)
+	if source.Format == "fixed" && source.Columns == "" && len(source.Layout) == 0 {
+		const message = "the columns cannot be marked on this sample; provide the file itself, and choose its character set"
+		out.Questions = append(out.Questions, model.Problem{At: "source.layout", Code: "fixed_columns", Message: message})
 		return nil
 	}
+	out.Questions = append(out.Questions, impliedPlaces(*source, out.Lines)...)
 	if err := judgePasted(*source, s); err != nil {
 		return err
 	}
@@ -69,7 +70,7 @@ func (e Editor) analyze(ctx context.Context, in integrationapi.AnalyzeRequest, o
 	if err != nil {
 		return err
 	}
-	if repeated := propose.Compare(source.Fields, found.Fields).Repeated; len(repeated) > 0 && s.Records == "" {
+	if repeated := propose.Compare(source.Fields, found.Fields).Repeated; len(repeated) > 0 && s.Records == "" && len(source.Layout) == 0 {
 		for _, path := range slices.Backward(repeated) { // inner lists first, because each one changes the paths below it
 			if err := propose.Repeat(&out.Model, path); err != nil {
 				return err
@@ -89,7 +90,9 @@ func (e Editor) analyze(ctx context.Context, in integrationapi.AnalyzeRequest, o
 		difference := propose.Compare(source.Fields, found.Fields)
 		out.Added, out.Removed, out.Renamed = append(out.Added, difference.Added...), append(out.Removed, difference.Missing...), difference.Renamed
 	}
+	sampled := slices.Clone(found.Fields)
 	source.Fields = mergeSourceFields(source.Fields, found.Fields, out.Removed)
+	followLayout(source, sampled)
 	if out.Renamed != nil {
 		addUnrepaired(out)
 	}
@@ -99,13 +102,13 @@ func (e Editor) analyze(ctx context.Context, in integrationapi.AnalyzeRequest, o
 }
 
 // detect lists the sheets and lists of a sample. For a new one, it also proposes how it is read.
-func (e Editor) detect(ctx context.Context, isNew bool, s integrationapi.Sample, out *integrationapi.Analysis) {
-	source, content := &out.Model.Source, s.Content
+func (e Editor) detect(ctx context.Context, in integrationapi.AnalyzeRequest, s integrationapi.Sample, out *integrationapi.Analysis) {
+	source, content, isNew := &out.Model.Source, s.Content, in.Detect
 	if isNew || source.Format == "" {
 		detectFormat(source, s)
 	}
 	var fetched response
-	if isNew || source.Format == "xlsx" {
+	if isNew || in.Layout || hasLines(*source) || slices.Contains([]string{"xlsx", "fixed"}, source.Format) {
 		fetched = e.responseOf(ctx, *source, s)
 	}
 	if len(fetched.Content) > 0 {
@@ -118,12 +121,10 @@ func (e Editor) detect(ctx context.Context, isNew bool, s integrationapi.Sample,
 	if out.Sheets = sheetsOf(content); choose && len(content) != rehearse.MaxSample && !slices.Contains(out.Sheets, source.Sheet) {
 		source.Sheet = proposeSheet(content)
 	}
-	if choose && !source.NoHeader {
+	if proposeLayout(content, choose, in.Layout, out); hasLines(*source) {
+		out.Lists = append(out.Lists, repeatingLines(*source)...)
+	} else if choose && !source.NoHeader {
 		source.Skip = cmp.Or(source.Skip, propose.Skip(source.Format, source.Charset, source.Sheet, content))
-	}
-	if standard := propose.Interchange(content); standard != "" && source.Format == "text" {
-		message := fmt.Sprintf("the sample is %s, whose segments the builder cannot read, so the whole message is one text; parse it in a service", standard)
-		out.Questions = append(out.Questions, model.Problem{At: "source.format", Code: "interchange", Message: message, Args: map[string]string{"standard": standard}, Warning: true})
 	}
 	if hasDocuments(*source) && s.Records == "" {
 		out.Lists = append(out.Lists, e.findLists(ctx, &out.Model, s, choose)...)
@@ -167,9 +168,10 @@ func detectFormat(source *model.Source, s integrationapi.Sample) {
 		return
 	}
 	format := propose.Format(s.Name, s.Content)
-	if format != source.Format && !slices.Contains([]string{"bytes", "fixed", "lines", "text"}, source.Format) {
+	isUnmarked := source.Format == "fixed" && source.Columns == "" && len(source.Fields) == 0 && propose.Delimited(string(s.Content)) != nil
+	if format != source.Format && (isUnmarked || !slices.Contains([]string{"bytes", "fixed", "lines", "text"}, source.Format)) {
 		source.Format, source.Records, source.Delimiter, source.Sheet, source.Charset = format, "", "", "", ""
-		source.Fields, source.Skip = nil, 0
+		source.Fields, source.Skip, source.Layout, source.MessageType = nil, 0, nil, ""
 	}
 	if slices.Contains([]string{"csv", "fixed", "lines", "text"}, source.Format) {
 		source.Charset = cmp.Or(source.Charset, propose.Charset(s.Content))
@@ -262,7 +264,7 @@ func (e Editor) fieldsOf(ctx context.Context, source model.Source, s integration
 
 // read returns the first records of a sample, whatever their fields are. There is at least one.
 func (e Editor) read(ctx context.Context, source model.Source, s integrationapi.Sample) ([]json.RawMessage, error) {
-	source.Fields, source.OnEmpty, source.Position = nil, "", withoutField(source.Position)
+	source.Fields, source.OnEmpty, source.Position, source.AllParents = nil, "", withoutField(source.Position), true
 	data, err := e.run(ctx, model.Model{Version: model.Version, Source: source}, s)
 	switch {
 	case err != nil:

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
 	"signalbox.internal/node/internal/integration/propose"
+	"signalbox.internal/node/library/edi"
 	"signalbox.internal/node/wire/integrationapi"
 )
 
@@ -45,12 +46,16 @@ func indexOf(fields []model.Field, to string) int {
 
 // available returns the fields before a step, or before the targets.
 func (d *describer) available(step int) []model.SourceField {
-	return generate.Stages(d.out.Model)[step].Fields
+	return propose.WithTerms(d.out.Model.Source.Format, generate.Stages(d.out.Model)[step].Fields)
 }
 
 func (d *describer) target(ctx context.Context, t *model.Target) error {
 	d.proposeResponseExample(t)
 	if t.Unchanged || t.WritesHL7() { // the fields of an HL7 message are only those that the user changes
+		return nil
+	}
+	if isDocumentFile(t) {
+		d.documentFile(t)
 		return nil
 	}
 	proposeMarkConnection(d.out.Model, t)
@@ -151,17 +156,21 @@ func (d *describer) proposeUnit(t *model.Target, fields []model.Field) error {
 			return err
 		}
 	}
-	source := d.available(len(m.Steps))
+	source := propose.OwnFields(m.Source, d.available(len(m.Steps)))
 	if listsGroupRows(m.Steps, t) {
 		t.Each = cmp.Or(t.Each, "$rows[]")
 	}
 	replaces := func(t model.Target) bool { return t.SQL != nil && t.SQL.Mode == "replace" }
-	if len(fields) > 0 || isFlat(t) && !slices.ContainsFunc(m.Targets, replaces) {
+	if len(fields) > 0 || isFlat(t) && !slices.ContainsFunc(m.Targets, replaces) && !edi.IsStandard(m.Source.Format) {
 		t.Each = cmp.Or(t.Each, propose.Each(source, fields))
 	}
 	isOnlyTable := len(m.Targets) == 1 && isFlat(t) && !replaces(*t)
-	if isOnlyTable && len(fields) == 0 && hasDocuments(m.Source) && d.groupBy() == nil {
-		t.Each = cmp.Or(t.Each, propose.Lines(source, m.Source.Format == "xml" && m.Source.Records == ""))
+	if edi.IsStandard(m.Source.Format) && (isOnlyTable && len(fields) == 0 || replaces(*t)) {
+		t.Each = cmp.Or(t.Each, propose.LineLoop(source))
+	}
+	isNested := hasDocuments(m.Source) || hasLines(m.Source)
+	if isOnlyTable && len(fields) == 0 && isNested && d.groupBy() == nil {
+		t.Each = cmp.Or(t.Each, propose.Lines(source, m.Source.Format == "xml" && m.Source.Records == "" || hasLines(m.Source)))
 	}
 	if replaces(*t) {
 		t.Each = cmp.Or(t.Each, widestList(source))
@@ -189,6 +198,7 @@ func isFlat(t *model.Target) bool {
 // derivedFields returns the fields of a target that accepts any. A new one gets those of the source. Another one retains
 // its own, and on request also gets those of the source that it does not use.
 func (d *describer) derivedFields(t *model.Target, source []model.SourceField, isNew bool) (fields []model.Field) {
+	source = propose.OwnFields(d.out.Model.Source, source)
 	if isFlat(t) {
 		propose.Flatten(t)
 	}
@@ -251,6 +261,7 @@ func withChoices(f, old model.Field, t *model.Target) model.Field {
 		return old
 	}
 	f.Value, f.Retain, f.OnEmpty, f.Round, f.Write = old.Value, old.Retain, old.OnEmpty, old.Round, old.Write
+	f.CellFormat = old.CellFormat
 	f.Required = f.Required || old.Required && !old.Needed
 	contract := t.Example == "" && (t.SOAP != nil || t.HTTP != nil && t.HTTP.Operation != "")
 	sameOrigin := f.Declared == old.Declared && f.Guessed == old.Guessed && f.Quoted == old.Quoted

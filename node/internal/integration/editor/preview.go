@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/integration/effective"
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/integration/propose"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/runtime/rehearse"
@@ -29,6 +30,7 @@ func (e Editor) Preview(ctx context.Context, in integrationapi.PreviewRequest) i
 	generated := generate.Generate(in.Model)
 	out := integrationapi.Preview{Problems: append([]model.Problem{}, slices.Concat(generated.Problems, unchosenGroups(in.Model), warnings)...), Stages: generate.Stages(in.Model), Files: generated.Files}
 	sample := sampleOf(in.Model, in.Sample)
+	out.Terms = propose.Terms[in.Model.Source.Format]
 	out.Conditions = conditionsOf(out.Stages, nil, in.Model.Source.Format)
 	if isEmpty(sample) {
 		return out
@@ -40,6 +42,8 @@ func (e Editor) Preview(ctx context.Context, in integrationapi.PreviewRequest) i
 	}
 	if in.Model.Source.Format == "hl7" {
 		flattenHL7(data)
+	} else if out.Terms != nil {
+		flattenEDI(data, out.Stages[len(out.Stages)-1].Lists)
 	}
 	out.Conditions = conditionsOf(out.Stages, data, in.Model.Source.Format)
 	for list, stages := range map[string][]integrationapi.PreviewStage{"steps": data.Steps, "targets": data.Targets} {

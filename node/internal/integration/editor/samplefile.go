@@ -21,7 +21,7 @@ import (
 func SampleFile(m model.Model, pattern string) integrationapi.SampleFile {
 	var records []json.RawMessage
 	source := m.Source
-	if json.Unmarshal([]byte(m.Sample), &records) != nil || len(records) == 0 || source.Records != "" || source.Entries != "" {
+	if json.Unmarshal([]byte(m.Sample), &records) != nil || len(records) == 0 || source.Records+source.Entries != "" || len(source.Layout) > 0 {
 		return integrationapi.SampleFile{}
 	}
 	format := cmp.Or(source.Format, "json")

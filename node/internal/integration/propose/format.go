@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"signalbox.internal/node/library/edi"
 	"signalbox.internal/odb/textfile"
 )
 
@@ -19,7 +20,7 @@ var (
 		".jsonl": "jsonl", ".ndjson": "jsonl", ".docx": "bytes", ".pptx": "bytes", ".odt": "bytes",
 	}
 	hl7Start    = regexp.MustCompile(`^(MSH|FHS|BHS)\W\^`)
-	ediStart    = regexp.MustCompile(`^(?:(UNA[^\w\s]{4}|UN[BH]\+)|ISA[^\w\s]\d\d[^\w\s])`)
+	ediStart    = regexp.MustCompile(`^(?:(UNA[^\w\s]{4}|UN[BH][+\x1d])|ISA[^\w\s]\d\d[^\w\s])`)
 	formPattern = regexp.MustCompile(`^[\w.%\[\]-]+=[^&\s]*(&[\w.%\[\]-]+=[^&\s]*)*$`)
 )
 
@@ -32,10 +33,10 @@ func startsWithAny(data []byte, prefixes ...string) bool {
 // Format proposes the source's format from a sample and its file name, which may be empty.
 func Format(name string, data []byte) string {
 	extension := path.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))
-	if Interchange(data) != "" {
-		return "text"
+	if standard := interchange(data); standard != "" {
+		return standard
 	}
-	if format, ok := extensionFormats[extension]; ok {
+	if format, ok := extensionFormats[extension]; ok && (extension != ".csv" || !hasKinds(string(data))) {
 		return format
 	}
 	if startsWithAny(data, gzipStart) && (extension == ".json" || extension == ".xml") {
@@ -65,22 +66,26 @@ func Format(name string, data []byte) string {
 		return "json"
 	case formPattern.Match(data):
 		return "form"
-	case !startsWithAny(start, gzipStart) && isFixedWidth(data):
+	case !startsWithAny(start, gzipStart) && Delimited(string(data)) == nil && (isFixedWidth(data) || hasKinds(string(data))):
 		return "fixed"
 	}
 	return "csv"
 }
 
-// Interchange returns EDIFACT or X12 if a sample starts like one, and otherwise "". No format reads their segments.
-func Interchange(data []byte) string {
-	parts := ediStart.FindSubmatch(bytes.TrimSpace(textfile.TrimMark(data)))
+// interchange returns the format of a sample that starts like EDIFACT or X12, and otherwise "".
+func interchange(data []byte) string {
+	start := data[:min(len(data), 1000)]
+	if textfile.IsUTF16(start) {
+		start = bytes.ReplaceAll(start[2:], []byte{0}, nil)
+	}
+	parts := ediStart.FindSubmatch(bytes.TrimSpace(textfile.TrimMark(start)))
 	switch {
 	case parts == nil:
 		return ""
 	case parts[1] != nil:
-		return "EDIFACT"
+		return edi.EDIFACT
 	}
-	return "X12"
+	return edi.X12
 }
 
 // Charset proposes windows-1252 for text that is neither UTF-8 nor marked as UTF-16. The sample may be truncated.

@@ -18,10 +18,14 @@ func copiesOf(m *model.Model, old, now model.Path) (renames [][2]model.Path) {
 		if step.List.Pick == "" {
 			element = asList(element)
 		}
+		copies := []model.Path{element}
+		if len(step.List.By)+len(step.List.Totals) > 0 {
+			copies = append(copies, slices.Concat(element, groupRows))
+		}
 		for _, rename := range all {
 			inside := belowLists(rename[1], listDepth(from))
-			if isField(rename[0], from) && len(inside) > 0 {
-				all = append(all, [2]model.Path{slices.Concat(element, rename[0][len(from):]), slices.Concat(element, inside)})
+			for i := 0; i < len(copies) && isField(rename[0], from) && len(inside) > 0; i++ {
+				all = append(all, [2]model.Path{slices.Concat(copies[i], rename[0][len(from):]), slices.Concat(copies[i], inside)})
 			}
 		}
 	}

@@ -66,8 +66,10 @@ func candidatesOf(source []model.SourceField, each model.Path) map[string][]cand
 			continue
 		case isMetadata(f.Path):
 			c.rank += 100
+		case isAround(path) && slices.ContainsFunc(namesOf(path), isEnvelope):
+			continue
 		}
-		for _, ending := range endings(path) {
+		for _, ending := range appendNew(endings(path), endings(withTerm(f))...) {
 			index[ending] = append(index[ending], c)
 		}
 	}
@@ -132,18 +134,23 @@ func Key(fields []model.Field, unique [][]string) []string {
 func FromSource(source []model.SourceField, each string, nested bool) []model.Field {
 	var fields []model.Field
 	used, list := map[string]bool{}, pathOf(each)
+	hasTerms := slices.ContainsFunc(source, func(f model.SourceField) bool { return f.Term == "quantity" }) // it is an order or the like
 	for _, f := range source {
 		path := pathOf(f.Path)
 		if isMetadata(f.Path) || len(fields) == maxTargetFields || !nested && !isSingle(path, list) {
 			continue
 		}
-		if hasPrefix(list, groupRows) && isInRows(f.Path, source) {
+		isCode := hasTerms && (f.Term == "" && path[lastName(path)].Name[0] != '$' || slices.Contains(syntaxTerms, f.Term))
+		if isCode || hasPrefix(list, groupRows) && isInRows(f.Path, source) {
 			continue
 		}
 		if nested && isParent(f.Path, source) { // an XML element with text and attributes
 			path = append(path, model.Segment{Name: "value"})
 		}
-		to := targetPath(path, list)
+		if f.Term != "" {
+			path = withTerm(f)
+		}
+		to := targetPath(path[path.ParentDepth():], list)
 		if !nested {
 			if len(to) == 2 && to[1].Name == "base64" { // a binary column
 				to = to[:1]

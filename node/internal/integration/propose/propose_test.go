@@ -58,7 +58,7 @@ func TestFormatAndCharset(t *testing.T) {
 	for data, want := range map[string]string{
 		"": "csv ", "a;b\nK\xf6ln;1": "csv windows-1252", "a\nK\xc3": "csv ", "\ufeff {\n}": "json ", "81.5": "json ", "{}\r\n{}": "jsonl ", "a=1&b=": "form ",
 		"\xff\xfe<\x00a\x00": "xml ", "\x0bMSH|^~\\&|": "hl7 ", "MSH;x": "csv ", "%PDF-1.7": "bytes ", "PK\x03\x04\xff": "xlsx ",
-		"UNA:+.? 'UNB+UNOC:3+A+B'": "text ", "UNB+UNOC:3+A+B'\nUNH+1'": "text ", "ISA*00*          *00*~": "text ", "UNIT;ISA\n1;2": "csv ",
+		"UNA:+.? 'UNB+UNOC:3+A+B'": "edifact ", "UNB+UNOC:3+A+B'\nUNH+1'": "edifact ", "ISA*00*          *00*~": "x12 ", "UNIT;ISA\n1;2": "csv ",
 		"A1    Bolt      12,50\nA22   Nut        3,00\n": "fixed ", "0047110001200EUR20270301\n0047120000300EUR20270302\n": "fixed ",
 		"sku,  name\nA1,   Bolt\n": "csv ", "sku;name\nA1;Hex  bolt\nA2;Hex  nut": "csv ", "sku\nA1\nA22": "csv ", "4711,1200,20270301\n4712,1300,20270302": "csv ",
 	} {
@@ -101,12 +101,12 @@ func TestLines(t *testing.T) {
 
 func TestFields(t *testing.T) {
 	for _, c := range []struct{ format, records, want string }{
-		{"csv", `{"zip":"53111","version":"1.5","a":"4922812345","b":"007","paid":"81"},{"$unparsed":"x"}`, "[{zip text false  } {version text false  } {a text false  } {b text false  } {paid decimal false  }]"},
-		{"json", `{"orderId":1,"a.b":true,"c":null,"d":"2027-03-01"},{"orderId":2,"c":{"e":"10:00"},"d":"2027-03-01T10:00:00Z"}`, `[{orderId integer false  } {a\.b boolean true  } {c.e time false  } {d datetime false  }]`},
-		{"xml", `{"l":{"p":"1"}},{"l":[{"p":{"@c":"EUR","#text":"2"}}]}`, "[{l[].p decimal false  } {l[].p.@c text true  }]"},
+		{"csv", `{"zip":"53111","version":"1.5","a":"4922812345","b":"007","paid":"81"},{"$unparsed":"x"}`, "[{zip text false   } {version text false   } {a text false   } {b text false   } {paid decimal false   }]"},
+		{"json", `{"orderId":1,"a.b":true,"c":null,"d":"2027-03-01"},{"orderId":2,"c":{"e":"10:00"},"d":"2027-03-01T10:00:00Z"}`, `[{orderId integer false   } {a\.b boolean true   } {c.e time false   } {d datetime false   }]`},
+		{"xml", `{"l":{"p":"1"}},{"l":[{"p":{"@c":"EUR","#text":"2"}}]}`, "[{l[].p decimal false   } {l[].p.@c text true   }]"},
 		{
 			"hl7", `{"segments":[{"MSH":{"1":"|","7":"202703011000","10":"202703011000"}},{"PID":{"3":{"repeat":[["1","","H"],"2"]},"7":"19800102"}},{"PID":{"1":"2"}}]}`,
-			`[{MSH-7 datetime false  } {MSH-10 text false  } {PID[].PID-3\.1 text false  } {PID[].PID-3\.3 text false  } {PID[].PID-7 date false  } {PID[].PID-1 text false  }]`,
+			`[{MSH-7 datetime false   } {MSH-10 text false   } {PID[].PID-3\.1 text false   } {PID[].PID-3\.3 text false   } {PID[].PID-7 date false   } {PID[].PID-1 text false   }]`,
 		},
 	} {
 		expect(t, c.format, analyze(t, c.format, c.records).Fields, c.want)
@@ -219,7 +219,7 @@ func TestRewrite(t *testing.T) {
 	expect(t, "records", state(propose.Repeat(&m, "orders.order")), "[true "+common+"  id=id sku=line.sku]")
 	expect(t, "inner list", state(propose.Repeat(&m, "line")), "[true "+common+" line[] id=id sku=line[].sku]")
 	expect(t, "rename", state(propose.Rename(&m, "line[].sku", "item[].sku")), "[true "+common+" item[] id=id sku=item[].sku]")
-	expect(t, "field outside", state(propose.Rebase(&m, "orders.order[].item[]")), "[false "+common+" item[] id=id sku=item[].sku]")
+	expect(t, "field outside", state(propose.Rebase(&m, "orders.order[].item[]")), "[true orders.order[].item[] $parent.id $parent.id {{x}}{$parent.id}{$meta.time|yyyy}  id=$parent.id sku=sku]")
 	expect(t, "unknown element", propose.Repeat(&m, "x") != nil, "true")
 }
 
@@ -238,11 +238,11 @@ func TestRenameInSteps(t *testing.T) {
 
 func TestNumbersInStrings(t *testing.T) {
 	const record = `{"a":"101","b":"12.50","c":1.5}`
-	expect(t, "json", analyze(t, "json", record).Fields, "[{a text false  } {b text false  } {c decimal false  }]")
+	expect(t, "json", analyze(t, "json", record).Fields, "[{a text false   } {b text false   } {c decimal false   }]")
 	rows, err := propose.Analyze([]json.RawMessage{[]byte(record)}, model.Source{Query: &model.Query{}})
-	expect(t, "query", []any{rows.Fields, err}, "[[{a text false  } {b decimal false  } {c decimal false  }] <nil>]")
+	expect(t, "query", []any{rows.Fields, err}, "[[{a text false   } {b decimal false   } {c decimal false   }] <nil>]")
 	cells := analyze(t, "xlsx", `{"sku":101,"price":1.25},{"sku":102,"price":1.125}`)
-	expect(t, "xlsx", []any{cells.Fields, cells.Decimal, cells.AmbiguousDecimal}, "[[{sku text false  } {price decimal false  }]  false]")
+	expect(t, "xlsx", []any{cells.Fields, cells.Decimal, cells.AmbiguousDecimal}, "[[{sku text false   } {price decimal false   }]  false]")
 }
 
 func TestSelectRecords(t *testing.T) {
@@ -253,5 +253,5 @@ func TestSelectRecords(t *testing.T) {
 		expect(t, c[0], []any{m.Source.Records + "|" + m.Targets[0].Each + "|" + summary(m.Targets[0].Fields), err}, "["+c[1]+" <nil>]")
 	}
 	m.Keys = map[string]string{"batch": "id"}
-	expect(t, "field outside", propose.SelectRecords(&m, "persons[]") != nil, "true")
+	expect(t, "field outside", []any{propose.SelectRecords(&m, "persons[]"), m.Keys["batch"]}, "[<nil> $parent.id]")
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/library/edi"
 )
 
 // Rename replaces the path of a field, and the paths below it, everywhere in a model other than in TypeScript expressions.
@@ -60,6 +61,10 @@ func Repeat(m *model.Model, path string) error {
 		return err
 	}
 	list := append(slices.Clip(element), model.Segment{List: true})
+	if edi.IsStandard(m.Source.Format) && len(element) > 0 {
+		repeatEDISegment(m, element)
+		return nil
+	}
 	if slices.Contains(listsIn(m.Source.Fields), list.String()) {
 		return nil
 	}
@@ -95,63 +100,6 @@ func repeatTargets(m *model.Model, list model.Path) {
 			}
 		}
 	}
-}
-
-// SelectRecords is [Rebase] for a list that contains the known fields, or is among them. Any other list replaces the
-// current one, and the paths stay as they are.
-func SelectRecords(m *model.Model, records string) error {
-	if m.Source.Records != "" {
-		m.Source.Records = strings.TrimSuffix(m.Source.Records, "[]") + "[]"
-	}
-	old, name := pathOf(m.Source.Records), strings.TrimSuffix(records, "[]")
-	if name == "" {
-		return Rebase(m, "")
-	}
-	for _, list := range []string{name + "[]", name} {
-		contains := func(f model.SourceField) bool { return hasPrefix(slices.Concat(old, pathOf(f.Path)), pathOf(list)) }
-		if slices.ContainsFunc(m.Source.Fields, contains) {
-			return Rebase(m, list)
-		}
-	}
-	m.Source.Records = records
-	return nil
-}
-
-// Rebase sets the list of records, and makes all paths relative to it. It fails without a change if the model uses a
-// field outside that list.
-func Rebase(m *model.Model, records string) error {
-	old := pathOf(m.Source.Records)
-	now, err := model.ParsePath(records)
-	if err != nil {
-		return err
-	}
-	isAdded := func(path model.Path) bool { return len(path) > 0 && strings.HasPrefix(path[0].Name, "$") }
-	isOutside := func(path model.Path) bool { return !isAdded(path) && !hasPrefix(slices.Concat(old, path), now) }
-	rewriter(func(path model.Path) model.Path {
-		if isOutside(path) {
-			err = fmt.Errorf("the field %s is outside the list %s; remove its uses, or set the list on the target instead", path, records)
-		}
-		return path
-	}).uses(m)
-	if err != nil {
-		return err
-	}
-	m.Source.Records, m.Source.Fields = records, slices.DeleteFunc(m.Source.Fields, func(f model.SourceField) bool { return isOutside(pathOf(f.Path)) })
-	r := rewriter(func(path model.Path) model.Path {
-		if isAdded(path) {
-			return path
-		}
-		return slices.Concat(old, path)[len(now):]
-	})
-	r.uses(m)
-	r.fields(&m.Source)
-	if !slices.Equal(old, now) {
-		m.Sample = "" // its records have the old shape
-	}
-	if len(old) > len(now) && hasPrefix(old, now) {
-		repeatTargets(m, old[len(now):])
-	}
-	return nil
 }
 
 // rewriter changes paths into the source's records.
@@ -295,7 +243,7 @@ func (r rewriter) target(t *model.Target) {
 		}
 	}
 	if file != nil {
-		file.Name = r.template(file.Name)
+		file.Name, file.Sheet = r.template(file.Name), r.template(file.Sheet)
 	}
 	if p := t.Publish; p != nil {
 		p.Topic, p.Key = r.template(p.Topic), r.template(p.Key)

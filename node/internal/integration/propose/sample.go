@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline/layout"
+	"signalbox.internal/node/library/edi"
 )
 
 // Sample describes the records of a sample.
@@ -46,19 +48,29 @@ func Analyze(records []json.RawMessage, source model.Source) (Sample, error) {
 	switch source.Format {
 	case "hl7":
 		w.visitHL7(parsed, source.Fields)
+	case edi.EDIFACT, edi.X12:
+		w.visitEDI(parsed, source)
 	case "bytes":
 		return Sample{Fields: []model.SourceField{{Path: "size", Type: "integer"}}}, nil
 	default:
 		w.visit(parsed, nil, false)
 	}
+	return w.sample(source), nil
+}
+
+func (w *walker) sample(source model.Source) Sample {
 	sample := Sample{Examples: map[string][]string{}, Truncated: w.truncated}
+	w.followLayout(source)
 	var numbers, dates []column
 	for i, l := range w.leaves {
 		field := model.SourceField{Path: l.path.String(), Type: l.typeIn(source.Format), Optional: l.optional}
-		switch field.Type { // a target may convert text too
-		case "decimal":
+		switch { // a target may convert text too
+		case l.declared.Type != "":
+			field.Type, field.Read = l.declared.Type, l.declared.Read
+		case edi.IsStandard(source.Format): // the standard fixes its notation
+		case field.Type == "decimal":
 			numbers = append(numbers, column{field: i, texts: l.texts()})
-		case "date", "datetime":
+		case field.Type == "date" || field.Type == "datetime":
 			dates = append(dates, column{field: i, texts: l.texts()})
 		}
 		if field.Type == "decimal" && l.isQuoted(source) {
@@ -71,7 +83,32 @@ func Analyze(records []json.RawMessage, source model.Source) (Sample, error) {
 		sample.Decimal, sample.AmbiguousDecimal = sample.findNotation(numbers, source.Decimal, decimalMark, ambiguousNumber)
 	}
 	sample.DateFormat, sample.AmbiguousDate = sample.findNotation(dates, source.DateFormat, dateFormat, localDate)
-	return sample, nil
+	return sample
+}
+
+// followLayout makes the columns of a source's layout the leaves, including those of lines that the sample lacks.
+func (w *walker) followLayout(source model.Source) {
+	columns := layout.FieldsOf(source)
+	if columns == nil {
+		return
+	}
+	found := w.leaves
+	w.leaves = nil
+	for _, c := range columns {
+		l := leaf{path: c.Path}
+		if i := slices.IndexFunc(found, func(other leaf) bool { return slices.Equal(other.path, c.Path) }); i >= 0 {
+			l.values = found[i].values
+		}
+		switch isCount := c.Column.Total != nil && c.Column.Total.Op == "count"; {
+		case isCount || c.Column.Decimals != nil && *c.Column.Decimals == 0:
+			l.declared.Type = "integer"
+		case c.Column.IsNumber:
+			l.declared.Type = "decimal"
+		case IsDateColumn(l.texts()):
+			l.declared = model.SourceField{Type: "date", Read: "yyyyMMdd"}
+		}
+		w.leaves = append(w.leaves, l)
+	}
 }
 
 // WholeColumns replaces the members of a query's JSON column with the column, because later rows can have others.

@@ -64,6 +64,7 @@ type leaf struct {
 	path     model.Path
 	optional bool
 	values   []any
+	declared model.SourceField // what a layout says of it
 }
 
 const (
@@ -74,7 +75,8 @@ const (
 // walker collects the leaves of documents.
 type walker struct {
 	xml       bool
-	repeated  []string // lists, even where the documents have a single element
+	repeated  []string   // lists, even where the documents have a single element
+	lists     [][]string // the names that lead to each loop of EDI
 	leaves    []leaf
 	truncated bool
 }
@@ -107,7 +109,7 @@ func (w *walker) visit(occurrences []any, path model.Path, optional bool) {
 		w.truncated = true
 		return
 	}
-	if slices.ContainsFunc(occurrences, isList) || slices.Contains(w.repeated, path.String()+"[]") {
+	if slices.ContainsFunc(occurrences, isList) || slices.Contains(w.repeated, path.String()+"[]") || w.isUsualList(path) {
 		w.visit(flatten(occurrences), append(slices.Clip(path), model.Segment{List: true}), optional)
 		return
 	}
@@ -132,7 +134,7 @@ func (w *walker) visit(occurrences []any, path model.Path, optional bool) {
 		}
 	}
 	if values = slices.DeleteFunc(values, isBlank); len(path) > 0 && (len(values) > 0 || len(names) == 0) {
-		w.leaves = append(w.leaves, leaf{path, optional, values})
+		w.leaves = append(w.leaves, leaf{path: path, optional: optional, values: values})
 	}
 	for _, name := range names {
 		w.visit(children[name], append(slices.Clip(path), model.Segment{Name: name}), optional || len(children[name]) < filled)

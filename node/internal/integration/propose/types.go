@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/library/edi"
 )
 
 const clock = `\d\d?:\d\d(?::\d\d(?:[.,]\d+)?)?(?: ?[AaPp][Mm])?`
@@ -66,6 +67,8 @@ func (l leaf) typeIn(format string) string {
 	switch format {
 	case "hl7":
 		return l.hl7Type()
+	case edi.EDIFACT, edi.X12:
+		return l.ediType(format)
 	case "xlsx": // Excel turns every identifier that consists of digits into a number
 		l.values = slices.Clone(l.values)
 		for i, value := range l.values {

@@ -816,7 +816,7 @@
       meaning: The sample has more fields than can be listed.
     - code: fixed_columns
       meaning: The sample has fixed-width lines. Set `source.columns`.
-    - code: interchange
-      meaning: A warning that the sample is EDIFACT or X12, which is read as one text.
+    - code: implied_places
+      meaning: The sample does not show how many digits of a column are decimal places. Set `decimals` of the column.
     - code: required
       meaning: A preview reports that a setting is still to be chosen, such as the fields of a group.
