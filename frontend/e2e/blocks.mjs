@@ -49,7 +49,7 @@ async function gallery({ page, step, look, at }) {
     await page.getByRole('heading', { name: 'Most common' }).waitFor()
     await look('builder-gallery')
     await search.fill('hl7')
-    assert.deepEqual(await titles(), ['Store HL7 messages', 'Route HL7 messages'])
+    assert.deepEqual(await titles(), ['Save embedded documents', 'Store HL7 messages', 'Route HL7 messages'])
     await search.fill('fax')
     assert.deepEqual(await titles(), ['Start from scratch'])
     await search.clear()

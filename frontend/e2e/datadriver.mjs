@@ -32,7 +32,7 @@ export function dataDriver({ api }, up) {
     /** The content of the files in a folder, once it has that many. */
     files: (folder, count) => until(() => {
       const path = join(up.dir, 'files', folder)
-      const names = existsSync(path) ? readdirSync(path).filter((name) => /^\w.*\.(csv|json)$/.test(name)).sort() : []
+      const names = existsSync(path) ? readdirSync(path).filter((name) => /^\w.*\.(csv|json|txt)$/.test(name)).sort() : []
       return names.length >= count && names.map((name) => readFileSync(join(path, name), 'utf8'))
     }, `${folder} has ${count} files`),
   }

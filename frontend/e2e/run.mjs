@@ -21,7 +21,7 @@ const bench = process.env.SIGNALBOX_TEST_TIER === 'bench'
 const lanes = [{
   theme: 'dark',
   clustered: ['screens', 'navigation', 'labels', 'manual', 'monitoring', 'services', 'npm', 'editor', 'openapi', 'files', 'queues', 'outcomes', 'integrations', 'hl7', 'keys', 'security', 'secondfactor', 'signout', 'clusters'],
-  standalone: ['incident', 'charts', 'guide', 'demo', 'mapper', 'lists', 'settings', 'setup', 'recovery', 'local', 'home', 'drift', ...(bench ? ['reviewbench'] : []), 'full'],
+  standalone: ['incident', 'charts', 'guide', 'demo', 'mapper', 'lists', 'documents', 'settings', 'setup', 'recovery', 'local', 'home', 'drift', ...(bench ? ['reviewbench'] : []), 'full'],
 }, {
   theme: 'light',
   clustered: ['definitions', 'objects', 'variables', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups'],

@@ -30,6 +30,7 @@ import { guide } from './de/guide'
 import { builder } from './de/builder'
 import { builderBatches } from './de/builderBatches'
 import { builderCodes } from './de/builderCodes'
+import { builderDocuments } from './de/builderDocuments'
 import { builderFunctions } from './de/builderFunctions'
 import { health } from './de/health'
 import { history } from './de/history'
@@ -110,6 +111,7 @@ export const de = {
   ...builder,
   ...builderBatches,
   ...builderCodes,
+  ...builderDocuments,
   ...builderFunctions,
   ...health,
   ...history,

@@ -30,6 +30,7 @@ import { guide } from './en/guide'
 import { builder } from './en/builder'
 import { builderBatches } from './en/builderBatches'
 import { builderCodes } from './en/builderCodes'
+import { builderDocuments } from './en/builderDocuments'
 import { builderFunctions } from './en/builderFunctions'
 import { health } from './en/health'
 import { history } from './en/history'
@@ -111,6 +112,7 @@ export const en = {
   ...builder,
   ...builderBatches,
   ...builderCodes,
+  ...builderDocuments,
   ...builderFunctions,
   ...health,
   ...history,

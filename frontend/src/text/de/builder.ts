@@ -242,7 +242,6 @@ export const builder = {
   'builder.reading.dateFormat': 'Datumsformat',
   'builder.reading.decimal': 'Dezimaltrennzeichen',
   'builder.reading.delimiter': 'Trennzeichen',
-  'builder.reading.dropped': 'Außerhalb dieser Liste und nicht mehr zugeordnet: {fields}. Um sie zu übernehmen, leeren Sie die Liste hier und wählen Sie sie im Ziel unter „Ein Ergebnis pro“.',
   'builder.reading.empty': 'Ohne Datensätze',
   'builder.reading.entries': 'Dateien in einem Zip-Archiv',
   'builder.reading.entryCharset': 'Codepage der Namen in einem Zip-Archiv',

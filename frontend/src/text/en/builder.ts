@@ -241,7 +241,6 @@ export const builder = {
   'builder.reading.dateFormat': 'Date format',
   'builder.reading.decimal': 'Decimal mark',
   'builder.reading.delimiter': 'Delimiter',
-  'builder.reading.dropped': 'Outside this list, and no longer mapped: {fields}. To include them, clear the list here, and choose it in the target under “One result for each”.',
   'builder.reading.empty': 'If there are no records',
   'builder.reading.entries': 'Files in a zip archive',
   'builder.reading.entryCharset': 'Code page of names in a zip archive',

@@ -14,6 +14,7 @@ import { cellsOf, stateLabel, unwrapped } from './cells'
 import { useEditing } from './context'
 import { More } from './controls'
 import { DifferingFields } from './DifferingFields'
+import { FilePreview } from './FilePreview'
 import { writesHl7 } from './hl7fields'
 import { Hl7Preview, isHl7Result } from './Hl7Preview'
 import { MailPreview, type TableMail } from './MailPreview'
@@ -22,6 +23,7 @@ import type { Entry } from './parts'
 import { SampleParameters } from './Reply'
 import { SampleInput, SampleMail } from './Sample'
 import { asksForEmpty } from './tableMode'
+import { useTerms } from './terms'
 
 export function Data({ entry }: { entry: Entry }) {
   const { draft: { model, sample, preview, analysis, version, synced, failure, opened } } = useEditing()
@@ -60,6 +62,7 @@ function Stage({ entry: { stage, member, rejects }, data }: { entry: Entry; data
   // The records can still be those of the previous settings.
   const showsMails = target?.mail?.table !== undefined && records.every((record) => Array.isArray(getAt(record, ['table', 'rows'])))
   const showsHl7 = target !== undefined && writesHl7(target) && records.every(isHl7Result)
+  const files = target && stage?.files
   const rejected = data.rejected.filter((one) => !member || one.stage === rejects)
   return (
     <>
@@ -70,7 +73,8 @@ function Stage({ entry: { stage, member, rejects }, data }: { entry: Entry; data
       </div>
       {records.length > 0 && showsMails && <MailPreview mails={records as TableMail[]} />}
       {records.length > 0 && showsHl7 && <Hl7Preview results={records} />}
-      {records.length > 0 && !showsMails && !showsHl7 && <Records records={displayed} asDocuments={target !== undefined && !target.sql && !target.statement} updatesRows={asksForEmpty(target?.sql?.mode)} />}
+      {files && <FilePreview files={files} />}
+      {records.length > 0 && !showsMails && !showsHl7 && !files && <Records records={displayed} asDocuments={target !== undefined && !target.sql && !target.statement} updatesRows={asksForEmpty(target?.sql?.mode)} />}
       {data.repeated_lines && (!member || target?.sql?.key) && <p className="small warn-text">{t('builder.repeatedKeys', { n: data.counts.repeated ?? 0, lines: data.repeated_lines.join(', ') })}</p>}
       <Stopped title={t('builder.waiting')} tone="warn-text" all={rejected.filter(waits)} />
       <Stopped title={t('builder.rejected')} tone="bad-text" all={rejected.filter((one) => !waits(one))} />
@@ -98,22 +102,26 @@ function Table({ records, absent }: { records: readonly unknown[]; absent: strin
   const rows = records.slice(0, maxCells).map((record) => new Map(cellsOf(record)))
   // The fields that steps have added come first, so that they are visible without scrolling.
   const names = [...new Set(rows.flatMap((row) => [...row.keys()]))].sort((a, b) => Number(b.startsWith('$')) - Number(a.startsWith('$')))
-  const header = (name: string, scope: string) => <th key={name} scope={scope} data-added={name.startsWith('$') || undefined}>{name}</th>
+  const termOf = useTerms()
+  const header = (name: string, scope: string) => <th key={name} scope={scope} data-added={name.startsWith('$') || undefined}>{name}<Term text={termOf(name)} /></th>
   const [only] = rows
-  if (only && rows.length === 1) return <table><tbody>{names.map((name) => <tr key={name}>{header(name, 'row')}<Cell value={only.get(name)} absent={absent} isFirst /></tr>)}</tbody></table>
+  if (only && rows.length === 1) return <table><tbody>{names.map((name) => <tr key={name}>{header(name, 'row')}<Cell name={name} value={only.get(name)} absent={absent} isFirst /></tr>)}</tbody></table>
   const columns = names.slice(0, maxCells)
   return (
     <table>
       <thead><tr>{columns.map((name) => header(name, 'col'))}</tr></thead>
-      <tbody>{rows.map((row, i) => <tr key={i}>{columns.map((name) => <Cell key={name} value={row.get(name)} absent={absent} isFirst={i === 0} />)}</tr>)}</tbody>
+      <tbody>{rows.map((row, i) => <tr key={i}>{columns.map((name) => <Cell key={name} name={name} value={row.get(name)} absent={absent} isFirst={i === 0} />)}</tr>)}</tbody>
     </table>
   )
 }
 
-function Cell({ value, absent, isFirst }: { value: unknown; absent: string; isFirst: boolean }) {
+const Term = ({ text }: { text: string | undefined }) => text && <span className="builder-term">{text}</span>
+
+function Cell({ name, value, absent, isFirst }: { name: string; value: unknown; absent: string; isFirst: boolean }) {
+  const termOf = useTerms()
   if (Array.isArray(value)) return <td><More title={t('builder.elements', { n: value.length })} open={isFirst && value.length <= 5}><Table records={value} absent={absent} /></More></td>
   const state = stateLabel(value, absent)
-  return state === undefined ? <td>{shown(value).slice(0, 2000)}</td> : <td className="quiet"><i>{state}</i></td>
+  return state === undefined ? <td>{shown(value).slice(0, 2000)}<Term text={typeof value === 'string' ? termOf(name, value) : undefined} /></td> : <td className="quiet"><i>{state}</i></td>
 }
 
 /** In English, the server's sentence is shown, because it has the most details. */

@@ -9,6 +9,7 @@ import { batchList } from './batches'
 import { optionText, useEditing, useError } from './context'
 import { AddNamed, Check, Choice, Count, IconButton, Text, valueTypes } from './controls'
 import { moved, put } from './draft'
+import { prescribesFields } from './layouts'
 import { emptyChoices, offersOmitNull, offersOnEmpty, writesRows } from './onEmpty'
 import { escapeName, pathLabel } from './paths'
 import { replyPath } from './replies'
@@ -18,13 +19,13 @@ export function fieldLabel(target: IntegrationTarget, to: string): string {
   return pathLabel((target.http ?? target.reply) ? to.replace(/^json(\[\])?\./, '').replace(/^params\.(.*)/, '{$1}') : to)
 }
 
-/** Whether the user, not a table's catalog or a statement, decides which fields exist. */
-const isOpenEnded = ({ sql, statement }: IntegrationTarget): boolean => (sql ? sql.create === true : !statement)
+/** Whether the user, not a table's catalog, a statement or a layout, decides which fields exist. */
+const isOpenEnded = (target: IntegrationTarget): boolean => (target.sql ? target.sql.create === true : !target.statement && !prescribesFields(target))
 
 function pathFor(target: IntegrationTarget, name: string): string {
   if (target.reply) return replyPath(name, target.fields?.map((one) => one.to) ?? [])
   if (target.http) return /^(json(\[\])?|query|headers|params)\./.test(name) ? name : `${name.includes('[]') ? 'json' : batchList(target) ?? 'json'}.${name}`
-  return writesRows(target) ? escapeName(name) : name
+  return writesRows(target) && !(target.file ?? target.mail?.attachment)?.layout ? escapeName(name) : name
 }
 
 export function Mapping({ index, target }: { index: number; target: IntegrationTarget }) {
@@ -88,12 +89,18 @@ function FieldName({ at, name, field }: { at: Path; name: string; field: Integra
   )
 }
 
+const usualCellFormats: Record<string, string[]> = {
+  integer: ['#,##0'], decimal: ['#,##0.00', '#,##0', '#,##0.00 "€"', '0.0%'], date: ['dd.mm.yyyy', 'mm/dd/yyyy'], datetime: ['dd.mm.yyyy hh:mm', 'mm/dd/yyyy hh:mm'],
+}
+
 function FieldOptions({ at, target, field }: { at: Path; target: IntegrationTarget; field: IntegrationField }) {
   const { set } = useEditing()
   const { type = 'text', value } = field
+  const format = (target.file ?? target.mail?.attachment)?.format
+  const cellFormats = format === 'xlsx' && !field.quoted && usualCellFormats[type]
   // The column of a new table follows the type.
   const retype = (next: string) => set(at, {
-    ...field, type: next, guessed: undefined, exact: undefined, write: undefined, round: undefined, value: value && { ...value, read: undefined }, ...(target.sql?.create && { declared: undefined, scale: undefined, quoted: undefined }),
+    ...field, type: next, guessed: undefined, exact: undefined, write: undefined, round: undefined, cell_format: undefined, value: value && { ...value, read: undefined }, ...(target.sql?.create && { declared: undefined, scale: undefined, quoted: undefined }),
   })
   return (
     <>
@@ -105,7 +112,8 @@ function FieldOptions({ at, target, field }: { at: Path; target: IntegrationTarg
         {(type === 'time' || type === 'datetime') && <Count at={[...at, 'round']} label="builder.secondPlaces" help="builder.secondPlaces.help" />}
         {type === 'decimal' && <Count at={[...at, 'scale']} label="builder.scale" />}
         {type === 'text' && <Count at={[...at, 'max_length']} label="builder.maxLength" />}
-        {(field.quoted || target.mail?.table || (target.file ?? target.mail?.attachment)?.format === 'csv') && <Notation at={[...at, 'write']} label="builder.write" type={type} placeholder={t('builder.write.standard')} />}
+        {(field.quoted || target.mail?.table || format === 'csv' || format === 'fixed') && <Notation at={[...at, 'write']} label="builder.write" type={type} placeholder={t('builder.write.standard')} />}
+        {cellFormats && <Text at={[...at, 'cell_format']} label="builder.cellFormat" offers={cellFormats} placeholder={t('builder.write.standard')} />}
         {offersOnEmpty(target, field) && <Choice at={[...at, 'on_empty']} label="builder.emptyValue" group="emptyField" values={emptyChoices(target, field)} />}
       </div>
       <Check at={[...at, 'required']} label="builder.field.required" />

@@ -8,7 +8,10 @@ import { Create, typeOf } from './Connection'
 import { useEditing, useError, useSetting } from './context'
 import { AddButton, charsets, Check, Choice, Choices, IconButton, More, Text } from './controls'
 import { isMailPerRun, isPerRun, nameFor } from './defaults'
+import { FileLayout } from './Layout'
 import { Template } from './Template'
+
+const extensionOf = (format: string): string => ({ fixed: 'txt', bytes: 'pdf' })[format] ?? format
 
 export function OutputSettings({ at, output }: { at: Path; output: IntegrationOutput }) {
   const { draft: { model, targets }, set } = useEditing()
@@ -20,30 +23,36 @@ export function OutputSettings({ at, output }: { at: Path; output: IntegrationOu
     const stays = next === 'record' && (at.at(-1) !== 'file' || output.name.startsWith(`{$meta.stem}-${namePart}.`))
     set(at, { ...output, per: next, name: stays ? output.name : nameFor(next, output.name) })
   }
+  const isCopy = model.source.format === 'bytes'
   const reformat = (next: string) => {
-    set(at, { name: next === 'bytes' ? '{$meta.file}' : output.name.replace(`.${format}`, `.${next}`), format: next, per: next === 'bytes' ? undefined : per, pgp, if_exists })
-    if (next === 'bytes' || format === 'bytes') set([...at.slice(0, 2), 'unchanged'], next === 'bytes' || undefined)
-    if (next === 'bytes') set([...at.slice(0, 2), 'fields'], undefined)
-    if (next !== 'bytes' && (next === 'hl7') !== (format === 'hl7')) for (const name of ['fields', 'example', 'each', 'unchanged']) set([...at.slice(0, 2), name], undefined)
+    const name = next === 'bytes' && isCopy ? '{$meta.file}' : output.name.replace(`.${extensionOf(format)}`, `.${extensionOf(next)}`)
+    set(at, { name: next === 'bytes' && !isCopy ? nameFor('record', name) : name, format: next, per: next === 'bytes' ? undefined : per, pgp, if_exists })
+    if (output.layout || [next, format].some((one) => ['bytes', 'hl7', 'fixed'].includes(one))) for (const setting of ['fields', 'example', 'each', 'unchanged']) set([...at.slice(0, 2), setting], undefined)
+    else set([...at.slice(0, 2), 'fields'], model.targets[Number(at[1])]?.fields?.map(({ cell_format: _, ...field }) => field))
+    if (next === 'bytes' && isCopy) set([...at.slice(0, 2), 'unchanged'], true)
   }
+  const lineEnd = <Choice at={[...at, 'line_end']} label="builder.file.lineEnd" group="lineEnd" values={reader === 'spreadsheet' ? ['crlf', 'lf'] : ['lf', 'crlf']} />
   return (
     <>
       <div className="builder-grid">
-        <Choice at={[...at, 'format']} label="builder.reading.format" group="format" values={['csv', 'xlsx', 'json', 'jsonl', 'xml', 'hl7', ...(model.source.format === 'bytes' ? ['bytes'] : [])]} onChange={reformat} />
+        <Choice at={[...at, 'format']} label="builder.reading.format" group="format" values={['csv', 'xlsx', 'fixed', 'json', 'jsonl', 'xml', 'hl7', 'bytes']} help={format === 'bytes' && !isCopy ? 'builder.file.embedded' : undefined} onChange={reformat} />
         {format !== 'bytes' && <Choice at={[...at, 'per']} label="builder.file.per" group="per" values={['run', 'record']} onChange={split} />}
       </div>
       {format === 'csv' && <Choice at={[...at, 'for']} label="builder.file.for" group="for" values={at.at(-1) === 'file' ? ['program', 'spreadsheet'] : ['spreadsheet', 'program']} placeholder={reader ? undefined : t('builder.choose')} />}
       <Template at={[...at, 'name']} label="builder.file.name" perRun={isPerRun(output)} />
+      {format === 'xlsx' && <Template at={[...at, 'sheet']} label="builder.reading.sheet" placeholder="Sheet1" />}
+      {format === 'xlsx' && <p className="small quiet">{t(at.at(-1) === 'file' ? 'builder.file.sheets.shared' : 'builder.file.sheets')}</p>}
+      {format === 'fixed' && <div className="builder-grid"><Text at={[...at, 'charset']} label="builder.reading.charset" placeholder="ASCII" offers={[...charsets, 'utf-8']} />{lineEnd}</div>}
+      {['fixed', 'csv', 'xlsx'].includes(format) && <FileLayout at={at} output={output} />}
       <More title={t('builder.file.more')} open={pgp !== undefined || format === 'bytes'}>
         <div className="builder-grid">
           {format === 'csv' && <Choice at={[...at, 'delimiter']} label="builder.reading.delimiter" group="delimiter" values={[',', ';', '\t', '|']} />}
           {format === 'csv' && <Text at={[...at, 'charset']} label="builder.reading.charset" placeholder="UTF-8" offers={['utf-8-bom', ...charsets]} />}
-          {format === 'csv' && <Choice at={[...at, 'line_end']} label="builder.file.lineEnd" group="lineEnd" values={reader === 'spreadsheet' ? ['crlf', 'lf'] : ['lf', 'crlf']} />}
-          {format === 'xlsx' && <Text at={[...at, 'sheet']} label="builder.reading.sheet" />}
+          {format === 'csv' && lineEnd}
           {format === 'xml' && <Text at={[...at, 'root']} label="builder.file.root" />}
           {at.at(-1) === 'file' && <Choice at={[...at, 'if_exists']} label="builder.file.exists" group="exists" values={['fail', 'replace', 'rename']} />}
         </div>
-        {format === 'csv' && <Checkbox label={t('builder.file.header')} checked={output.header !== false} onChange={(event) => set([...at, 'header'], event.currentTarget.checked ? undefined : false)} />}
+        {format === 'csv' && !output.layout && <Checkbox label={t('builder.file.header')} checked={output.header !== false} onChange={(event) => set([...at, 'header'], event.currentTarget.checked ? undefined : false)} />}
         <Encryption at={at} output={output} />
       </More>
     </>

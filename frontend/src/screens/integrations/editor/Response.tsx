@@ -2,11 +2,11 @@
 import { Checkbox } from '@mantine/core'
 import type { IntegrationTarget } from '../../../api/types'
 import { t } from '../../../text'
+import { AddedName } from './AddedName'
 import { Condition } from './Condition'
 import { EditingContext, useEditing } from './context'
 import { KindSelect, More, Text } from './controls'
 import { acceptsErrors, responseName, successChecks, successCheckOf, withAcceptedErrors, withSuccessCheck } from './responses'
-import { AddedName } from './StepSettings'
 
 export function ResponseSettings({ index, target }: { index: number; target: IntegrationTarget }) {
   const editing = useEditing()

@@ -9,6 +9,8 @@ import { useEditing, useError } from './context'
 import { charsets, Check, Choice, Count, datePatterns, KindSelect, More, Text } from './controls'
 import { type Draft, put } from './draft'
 import { isDownload, withFolderSetting } from './files'
+import { SourceLayout } from './Layout'
+import { isEdi } from './layouts'
 import { sourceKind } from './parts'
 import { pathOptions, prefixesOf } from './paths'
 import { PositionSettings, withPositionOf } from './Position'
@@ -16,7 +18,7 @@ import { PagingSettings, QuerySettings, RequestSettings } from './Read'
 import { SourceFields } from './SourceFields'
 import { ChannelSettings, JobSettings, MoreTriggerSettings } from './Trigger'
 
-const formats = ['csv', 'xlsx', 'json', 'jsonl', 'xml', 'fixed', 'lines', 'hl7', 'form', 'text', 'bytes']
+const formats = ['csv', 'xlsx', 'json', 'jsonl', 'xml', 'fixed', 'lines', 'hl7', 'edifact', 'x12', 'form', 'text', 'bytes']
 const tables = ['csv', 'xlsx', 'fixed']
 
 export function SourceSettings() {
@@ -47,10 +49,11 @@ export function SourceSettings() {
       {schema && (source.channel ? <ChannelSettings key={kind} kind={schema} transport={kind} /> : <JobSettings kind={schema} />)}
       <div className="builder-heading"><h3>{t('builder.reading')}</h3></div>
       <Reading kind={kind} />
+      {(['fixed', 'csv'].includes(source.format ?? '') || isEdi(source.format)) && <SourceLayout />}
       {source.format === 'bytes' && (kind !== 'imap' || source.attachments) && <Unpacking />}
       <div>
         {source.format !== 'bytes' && <MoreReading />}
-        {source.format !== 'bytes' && <SourceFields at={['source', 'fields']} flat={tables.includes(source.format ?? '')} hl7={source.format === 'hl7'}>{['xml', 'hl7'].includes(source.format ?? '') && <Repeated />}</SourceFields>}
+        {source.format !== 'bytes' && <SourceFields at={['source', 'fields']} flat={tables.includes(source.format ?? '') && !source.layout} hl7={source.format === 'hl7'}>{['xml', 'hl7', 'edifact', 'x12'].includes(source.format ?? '') && <Repeated />}</SourceFields>}
         {schema && <MoreTriggerSettings key={kind} kind={schema} />}
       </div>
     </>
@@ -61,7 +64,8 @@ function Reading({ kind }: { kind: string }) {
   const { draft: { model: { source }, analysis }, set } = useEditing()
   const { format = '' } = source
   const reformat = (next: string) => {
-    for (const name of ['records', 'delimiter', 'sheet', 'columns', 'no_header', 'skip', 'skip_last', 'footer', 'quote', 'byte_positions', 'record_length']) set(['source', name], undefined)
+    for (const name of ['records', 'delimiter', 'sheet', 'columns', 'no_header', 'skip', 'skip_last', 'footer', 'quote', 'byte_positions', 'record_length', 'layout', 'message_type']) set(['source', name], undefined)
+    if (source.layout || isEdi(next)) for (const name of ['fields', 'decimal']) set(['source', name], undefined)
     if (next === 'bytes' || format === 'bytes') set(['source', 'entries'], undefined)
     if (source.request && next !== (format || 'json')) set(['source', 'request'], { ...source.request, records: undefined, paging: undefined })
     set(['source', 'format'], next)
@@ -70,10 +74,11 @@ function Reading({ kind }: { kind: string }) {
     <div className="builder-grid">
       {kind === 'imap' && <Text at={['source', 'attachments']} label="builder.reading.attachments" placeholder="*.csv" />}
       {kind !== 'query' && <Choice at={['source', 'format']} label="builder.reading.format" group="format" values={source.request ? formats.filter((one) => one !== 'form') : formats} placeholder={t('builder.detected')} onChange={reformat} />}
-      {['json', 'xml'].includes(format) && !source.query && !source.request && <RecordList />}
+      {(['json', 'xml'].includes(format) || (source.layout && !isEdi(format))) && !source.query && !source.request && <RecordList />}
+      {isEdi(format) && <Text at={['source', 'message_type']} label="builder.reading.messageType" placeholder={t('builder.reading.messageType.any')} />}
       {format === 'xlsx' && <Text at={['source', 'sheet']} label="builder.reading.sheet" placeholder={t('builder.reading.firstSheet')} offers={analysis?.sheets ?? []} />}
-      {format === 'fixed' && <Text at={['source', 'columns']} label="builder.reading.columns" placeholder="sku:1-8,name:30" />}
-      {format !== 'bytes' && <Choice at={['source', 'decimal']} label="builder.reading.decimal" group="decimal" values={['point', 'comma']} placeholder={t('builder.reading.notSet')} />}
+      {source.columns && <Text at={['source', 'columns']} label="builder.reading.columns" placeholder="sku:1-8,name:30" />}
+      {format !== 'bytes' && !isEdi(format) && <Choice at={['source', 'decimal']} label="builder.reading.decimal" group="decimal" values={['point', 'comma']} placeholder={t('builder.reading.notSet')} />}
       {format !== 'bytes' && <Text at={['source', 'date_format']} label="builder.reading.dateFormat" placeholder="yyyy-MM-dd" offers={datePatterns} />}
     </div>
   )
@@ -98,7 +103,7 @@ function Unpacking() {
 
 /** All paths follow the list, so it changes only once the user has finished typing. */
 function RecordList() {
-  const { draft: { model: { source }, analysis, records, dropped }, edit } = useEditing()
+  const { draft: { model: { source }, analysis, records }, edit } = useEditing()
   const [typed, setTyped] = useState<string>()
   const current = (records && !records.error ? records.list : source.records) ?? ''
   const error = useError(['source', 'records'])
@@ -107,10 +112,8 @@ function RecordList() {
     if (list !== current || records?.error) edit((now) => ({ ...now, records: list === current ? undefined : { list } }))
   }
   const lists = analysis?.lists ?? []
-  const outside = dropped?.list === current ? dropped.paths.join(', ') : ''
   return (
     <Autocomplete
-      description={outside && <span className="box warn" role="status" style={{ display: 'block' }}>{t('builder.reading.dropped', { fields: outside })}</span>}
       label={t('builder.reading.records')} placeholder={t('builder.reading.whole')} spellCheck={false} error={records?.error ?? error} data={lists} limit={50} filter={({ options }) => options}
       value={typed ?? current} onChange={(text) => (lists.includes(text) ? choose(text) : setTyped(text))} onBlur={() => choose(typed)} onKeyDown={({ key }) => key === 'Enter' && choose(typed)}
     />
@@ -121,7 +124,7 @@ function MoreReading() {
   const { source, steps, targets } = useEditing().draft.model
   const { format = '', channel } = source
   const addsUnmatched = steps?.some(({ lookup }) => lookup?.unmatched === 'add') && !targets.some(({ sql }) => sql?.mode === 'mirror')
-  const isTable = tables.includes(format)
+  const isTable = tables.includes(format) && !source.layout
   const downloads = isDownload(source)
   return (
     <More title={t('builder.reading.more')}>
@@ -131,7 +134,7 @@ function MoreReading() {
         {format === 'fixed' && <Count at={['source', 'record_length']} label="builder.reading.recordLength" />}
         {(channel?.transport === 'file' || downloads || !!source.min_records) && <Count at={['source', 'min_records']} label="builder.reading.minRecords" placeholder="0" />}
         {(channel || downloads) && format !== 'xlsx' && <Text at={['source', 'charset']} label="builder.reading.charset" placeholder="UTF-8" offers={charsets} />}
-        {isTable && <Count at={['source', 'skip']} label="builder.reading.skip" placeholder="0" />}
+        {tables.includes(format) && <Count at={['source', 'skip']} label="builder.reading.skip" placeholder="0" />}
         {isTable && <Count at={['source', 'skip_last']} label="builder.reading.skipLast" placeholder="0" />}
         {(isTable || !!source.footer) && <Text at={['source', 'footer']} label="builder.reading.footer" placeholder={t('builder.detected')} />}
         {(channel || source.request) && <Text at={['source', 'entries']} label="builder.reading.entries" placeholder="*.csv" />}
@@ -150,7 +153,8 @@ function MoreReading() {
 function Repeated() {
   const { draft, edit } = useEditing()
   const { format, fields = [] } = draft.model.source
-  const elements = format === 'hl7' ? fields.flatMap(({ path }) => /^\w{3}(?=-)/.exec(path)?.[0] ?? []) : prefixesOf(fields).filter((path) => !/\[\]$|[@#]/.test(path))
+  const segment = format === 'hl7' ? /^\w{3}(?=-)/ : /^(?!\$)(?!.*(\w{2,3})\[\]\.\1-).*\w(?=-\d)/
+  const elements = format === 'xml' ? prefixesOf(fields).filter((path) => !/\[\]$|[@#]/.test(path)) : fields.flatMap(({ path }) => segment.exec(path)?.[0] ?? [])
   return (
     <Select
       key={elements.join()} label={t('builder.repeated')} placeholder={t('builder.choose')} searchable data={pathOptions(elements)}

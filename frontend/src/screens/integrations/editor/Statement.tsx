@@ -4,12 +4,12 @@ import { getAt, type Path } from '../../../api/pointer'
 import type { IntegrationTarget } from '../../../api/types'
 import { zoneNames } from '../../../shared/jobs/zones'
 import { t } from '../../../text'
+import { AddedName } from './AddedName'
 import { Connection } from './Connection'
 import { useEditing } from './context'
 import { Check, Choice, More, Text } from './controls'
 import { responseName } from './responses'
 import { hasTimeParameter, mayFindNoRow, statementExample } from './statements'
-import { AddedName } from './StepSettings'
 
 export function StatementSettings({ at, target }: { at: Path; target: IntegrationTarget }) {
   const { draft, existing, set } = useEditing()

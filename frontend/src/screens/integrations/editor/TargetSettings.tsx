@@ -15,6 +15,7 @@ import { type Part, put } from './draft'
 import { isUntested, modesOf } from './drivers'
 import { writesHl7 } from './hl7fields'
 import { Hl7Changes } from './Hl7Target'
+import { prescribesFields } from './layouts'
 import { Mapping } from './Mapping'
 import { MailSettings, OutputSettings } from './Output'
 import { targetKind } from './parts'
@@ -39,11 +40,11 @@ export function TargetSettings(props: Props) {
   const at = ['targets', index]
   const output = target.file ?? target.mail?.attachment
   const isHl7 = writesHl7(target)
-  const hasContent = !isHl7 && (!target.mail || (output ?? target.mail.table) !== undefined) && output?.format !== 'bytes'
+  const hasContent = !isHl7 && (!target.mail || (output ?? target.mail.table) !== undefined) && (output?.format !== 'bytes' || model.source.format !== 'bytes')
   const isRouted = model.targets.length > 1 || target.when !== undefined || target.otherwise
   const showsQueue = mayHaveQueue(target) && (model.targets.length > 1 || target.hl7 !== undefined)
   const isTable = ['csv', 'xlsx'].includes(output?.format ?? '')
-  const isDocument = hasContent && !target.sql && !target.statement
+  const isDocument = hasContent && !target.sql && !target.statement && !output?.layout && !prescribesFields(target)
   const hasExample = isDocument && !target.mail?.table && !target.unchanged && !target.http?.operation
   return (
     <>

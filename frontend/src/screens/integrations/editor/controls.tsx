@@ -1,5 +1,5 @@
 // Inputs that are bound to a location in the model, and show its errors.
-import { ActionIcon, Autocomplete, Button, Checkbox, MultiSelect, NumberInput, Select, Textarea, TextInput } from '@mantine/core'
+import { ActionIcon, Autocomplete, Button, Checkbox, type ComboboxParsedItem, MultiSelect, NumberInput, Select, Textarea, TextInput } from '@mantine/core'
 import { type LucideIcon, Plus } from 'lucide-react'
 import { type FocusEvent, type ReactNode, useState } from 'react'
 import { shown } from '../../../api/json'
@@ -7,6 +7,7 @@ import type { Path } from '../../../api/pointer'
 import { type Key, optionalText, t } from '../../../text'
 import { optionText, useEditing, useError, useSetting } from './context'
 import { listsOf, pathOptions } from './paths'
+import { useTerms } from './terms'
 
 export interface Bound {
   at: Path
@@ -73,13 +74,19 @@ export function Choices({ options, ...bound }: Bound & { options: { value: strin
   return <MultiSelect {...useInput(bound)} searchable limit={200} data={[...options, ...pathOptions(unknown)]} value={values} onChange={set} />
 }
 
-/** The properties of a select that lists fields, each with its value in the sample. */
+/** The properties of a select that lists fields, each with its value in the sample. One of EDI is also found by its usual name. */
 export function useFieldPicker() {
-  const { examples } = useEditing()
+  const { examples, draft: { preview } } = useEditing()
+  const termOf = useTerms()
+  const titleOf = (label: string) => [label, termOf(label)].filter(Boolean).join(' · ')
+  const filter = ({ options, search }: { options: ComboboxParsedItem[]; search: string }): ComboboxParsedItem[] => {
+    const matches = ({ label }: { label: string }) => titleOf(label).toLowerCase().includes(search.toLowerCase().trim())
+    return options.flatMap((one): ComboboxParsedItem[] => ('group' in one ? [{ ...one, items: one.items.filter(matches) }] : matches(one) ? [one] : []))
+  }
   const renderOption = ({ option: { label }, checked }: { option: { label: string }; checked?: boolean }) =>
-    <span className="builder-option" data-checked={checked || undefined}>{label}<span className="quiet cut" aria-hidden>{shown(examples.get(label) ?? '').slice(0, 60)}</span></span>
+    <span className="builder-option" data-checked={checked || undefined}>{titleOf(label)}<span className="quiet cut" aria-hidden>{shown(examples.get(label) ?? '').slice(0, 60)}</span></span>
   return {
-    searchable: true, limit: 200, allowDeselect: false, maxDropdownHeight: 320, nothingFoundMessage: t('builder.noField'), renderOption,
+    searchable: true, limit: 200, allowDeselect: false, maxDropdownHeight: 320, nothingFoundMessage: t('builder.noField'), renderOption, ...(preview?.terms && { filter }),
     styles: { dropdown: { minWidth: 260, boxShadow: 'var(--sb-shadow)' } }, onFocus: (event: FocusEvent<HTMLInputElement>) => event.currentTarget.select(),
   }
 }

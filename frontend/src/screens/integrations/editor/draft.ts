@@ -46,6 +46,8 @@ export interface Draft {
   post?: string[]
   /** The sample has not been analyzed yet. */
   newSample?: boolean
+  /** The user has asked for a layout from the sample. */
+  newLayout?: boolean
   analysis?: IntegrationAnalysis | undefined
   /** The reading settings of the analysis. */
   reading?: string
@@ -55,8 +57,6 @@ export interface Draft {
   keysChosen?: boolean
   /** The list of records that the user has chosen, until the paths are adapted to it; with `error` if they cannot be. */
   records?: { list: string; error?: string } | undefined
-  /** The fields whose proposed mappings were removed because they are outside `list`. */
-  dropped?: { list: string | undefined; paths: string[] }
   /** Paths to replace throughout the model, or only after the step with the index `afterGroup`. */
   renames: { from: string; to: string; afterGroup?: number }[]
   preview?: IntegrationPreview | undefined

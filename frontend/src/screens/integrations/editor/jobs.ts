@@ -6,9 +6,10 @@ import { entriesOf } from './parts'
 
 const groups: Readonly<Record<string, readonly string[]>> = {
   common: ['file-to-table', 'workbook-to-table', 'webhook-to-api', 'query-to-mail', 'move-files', 'blank'],
-  tables: ['api-to-table', 'only-new', 'mirror', 'call-procedure', 'filter', 'check-file', 'lookup', 'header-and-lines', 'pick-from-list', 'extract-from-text'],
+  tables: ['api-to-table', 'only-new', 'mirror', 'call-procedure', 'filter', 'check-file', 'lookup', 'header-and-lines', 'pick-from-list', 'group-list', 'extract-from-text'],
   apis: ['table-api', 'approval', 'only-changes', 'api-in-batches', 'account-and-contact', 'route', 'webhook-to-queue'],
   files: ['export-and-mark', 'download-to-workbook', 'unpack-archive', 'join-files', 'group', 'list-to-mail'],
+  documents: ['layout-to-table', 'query-to-fixed', 'edi-to-tables', 'subtotals', 'embedded-files'],
   devices: ['readings-to-table', 'notify-once', 'hl7-to-table', 'route-hl7'],
 }
 

@@ -1,7 +1,7 @@
 import type { IntegrationField, IntegrationTarget } from '../../../api/types'
 
 export const writesRows = ({ sql, statement, file, mail }: IntegrationTarget): boolean =>
-  (sql ?? statement) !== undefined || mail?.table !== undefined || ['csv', 'xlsx'].includes((file ?? mail?.attachment)?.format ?? '')
+  (sql ?? statement) !== undefined || mail?.table !== undefined || ['csv', 'xlsx', 'fixed', 'bytes'].includes((file ?? mail?.attachment)?.format ?? '')
 
 /** Whether a field chooses what empty text becomes. A row has a cell in any case. */
 export const offersOnEmpty = (target: IntegrationTarget, field: IntegrationField): boolean =>

@@ -97,14 +97,6 @@ it('moves the later tables of a new database to the chosen one', () => {
   expect(withChosen(draft, ['model', 'targets', 0, 'connection'], 'pg').model.targets.map((one) => one.connection)).toEqual(['pg', 'pg'])
 })
 
-it('names the proposed fields that are outside a chosen list', async () => {
-  setDraft('test', newDraft(put(model, ['source', 'fields'], [{ path: 'region' }, { path: 'customer[].name' }]), []))
-  await sync('test', server)
-  editDraft('test', (draft) => ({ ...draft, records: { list: 'customer[]' } }))
-  await sync('test', server)
-  expect(getDraft('test')?.dropped?.paths).toEqual(['region'])
-})
-
 it('proposes the key of the step changed, but not again after the user has removed it', async () => {
   const proposing = <T>(action: string, body: object): Promise<T> =>
     ('step' in body ? Promise.resolve({ model: put(model, ['steps'], [{ changed: { key: ['sku'] } }]) } as T) : server(action, body))

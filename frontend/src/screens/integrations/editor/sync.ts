@@ -36,7 +36,7 @@ const operations: { [A in Action]: (cluster: string, input: { body: Bodies[A] },
 const signature = (...values: unknown[]): string => JSON.stringify(values, (_, value: unknown) => value || undefined)
 
 const readingOf = ({ source: s }: IntegrationModel): string =>
-  signature(s.request?.paging?.style, s.request?.allow_partial, s.format, s.attachments, s.records, s.delimiter, s.charset, s.sheet, s.columns, s.entries, s.entry_charset, s.no_header, s.skip, s.skip_last, s.footer, s.quote, s.byte_positions, s.record_length, s.decimal, s.date_format, s.fields?.flatMap(({ path, read }) => (read ? [path, read] : [])).join())
+  signature(s.request?.paging?.style, s.request?.allow_partial, s.format, s.attachments, s.records, s.delimiter, s.charset, s.sheet, s.columns, s.entries, s.entry_charset, s.no_header, s.skip, s.skip_last, s.footer, s.quote, s.byte_positions, s.record_length, JSON.stringify(s.layout), s.message_type, s.decimal, s.date_format, s.fields?.flatMap(({ path, read }) => (read ? [path, read] : [])).join())
 
 export const originOf = ({ source: s }: IntegrationModel): string => signature(s.query, s.request, s.job?.['payload'], s.records, isDownload(s))
 
@@ -44,7 +44,7 @@ export const originOf = ({ source: s }: IntegrationModel): string => signature(s
 const lacksResponseExample = ({ response, success_when, response_example }: Partial<IntegrationTarget>): boolean => !!(response ?? success_when) && !response_example
 
 const settingsOf = ({ connection, sql, http, soap, file, mail, example, unchanged, each, ...rest }: IntegrationTarget, part: Part): string =>
-  signature(connection, sql?.schema, sql?.table, sql?.create, http?.method, http?.path, http?.operation, http?.batch?.list, soap?.operation, (file ?? mail?.attachment)?.format, (file ?? mail?.attachment)?.per, mail?.table && (mail.table.per ?? 'run'), example, unchanged, each, part.document?.name, lacksResponseExample(rest), parameterOrigins(rest))
+  signature(connection, sql?.schema, sql?.table, sql?.create, http?.method, http?.path, http?.operation, http?.batch?.list, soap?.operation, (file ?? mail?.attachment)?.format, (file ?? mail?.attachment)?.per, JSON.stringify((file ?? mail?.attachment)?.layout), mail?.table && (mail.table.per ?? 'run'), example, unchanged, each, part.document?.name, lacksResponseExample(rest), parameterOrigins(rest))
 
 const choicesOf = ({ each, sql }: IntegrationTarget): string => signature(each, sql?.mode, sql?.key, sql?.scope)
 
@@ -73,51 +73,35 @@ async function rename(request: Request, draft: Draft): Promise<Draft> {
   return { ...draft, model, targets, renames: [] }
 }
 
-/** Removes the proposals that use a field outside a list of records. They are replaced when their target is described. */
-function withoutProposalsOutside(list: string, { model, targets, opened, keysChosen }: Draft): IntegrationModel {
-  const pathOf = (text = '') => (text && `${text.replace(/\[\]$/, '')}[].`)
-  const [old, next] = [pathOf(model.source.records), pathOf(list)]
-  const isInside = (path = '$') => path.startsWith('$') || `${old}${path}.`.startsWith(next)
-  const inside = model.targets.map((target, i) => (isProposed(target, targets[i]) && old !== next && next.startsWith(old)
-    ? put(put(target, ['fields'], target.fields?.filter(({ value }) => isInside(value?.from))), ['each'], isInside(target.each) ? target.each : undefined)
-    : target))
-  return put({ ...model, targets: inside }, ['keys'], opened || keysChosen ? model.keys : undefined)
-}
-
-const mappedPaths = ({ targets }: IntegrationModel): Set<string> => new Set(targets.flatMap(({ fields = [] }) => fields.flatMap(({ value }) => value?.from ?? [])))
-
 async function selectRecords(request: Request, draft: Draft): Promise<Draft> {
   if (!draft.records || draft.records.error) return draft
   const { list } = draft.records
-  const inside = withoutProposalsOutside(list, draft)
-  const { model, error } = await request('analyze', { model: inside, sample: {}, records: list })
+  const { model, error } = await request('analyze', { model: draft.model, sample: {}, records: list })
   if (error) return { ...draft, records: { list, error } }
   const targets = draft.targets.map((part, i) => {
     const [before, after] = [draft.model.targets[i], model.targets[i]]
     if (!before || !after || !isProposed(before, part)) return part
     return { ...part, proposed: signature(after.fields), choices: part.choices === choicesOf(before) ? choicesOf(after) : undefined }
   })
-  const retained = mappedPaths(inside)
-  const paths = [...mappedPaths(draft.model)].filter((path) => !retained.has(path))
-  return { ...draft, model, targets, records: undefined, dropped: { list: model.source.records, paths } }
+  return { ...draft, model, targets, records: undefined }
 }
 
 async function analyze(request: Request, draft: Draft): Promise<Draft> {
-  const { model, newSample, analysis: previous } = draft
+  const { model, newSample, newLayout, analysis: previous } = draft
   // The records of a download depend on how it is read.
   const readsAgain = newSample || isDownload(model.source)
   const sample = readsAgain ? draft.sample : sampleOf(draft)
-  if (!sample || hasOnlyParameters(sample) || (!newSample && draft.reading === readingOf(model))) return draft
+  if (!sample || hasOnlyParameters(sample) || (!newSample && !newLayout && draft.reading === readingOf(model))) return draft
   // Until the user has mapped something, a new sample replaces the previous one instead of being compared with it.
   const startsOver = newSample && !draft.opened && model.targets.every((target, i) => isProposed(target, draft.targets[i]))
-  const body = { model: startsOver ? put(model, ['source', 'fields'], undefined) : model, sample, detect: newSample }
+  const body = { model: startsOver ? put(model, ['source', 'fields'], undefined) : model, sample, detect: newSample, layout: newLayout }
   const found = await request('analyze', body).catch((error: unknown): IntegrationAnalysis => {
     const { status, detail } = problemOf(error)
     if (status < 400 || status >= 500) throw error
     return { model, error: detail ?? '', questions: [], lists: [], added: [], removed: [] }
   })
-  const retained = !newSample && previous && { lists: previous.lists, ...(found.added.length === 0 && { added: previous.added, removed: previous.removed, renamed: previous.renamed ?? {} }) }
-  return { ...draft, model: found.model, analysis: { ...found, ...retained }, newSample: false, reading: readingOf(found.model), origin: readsAgain ? originOf(found.model) : draft.origin }
+  const retained = !newSample && previous && { lists: found.lines ? found.lists : previous.lists, ...(found.added.length === 0 && { added: previous.added, removed: previous.removed, renamed: previous.renamed ?? {} }) }
+  return { ...draft, model: found.model, analysis: { ...found, ...retained }, newSample: false, newLayout: false, reading: readingOf(found.model), origin: readsAgain ? originOf(found.model) : draft.origin }
 }
 
 async function describeLookup(request: Request, draft: Draft, step: number): Promise<Draft> {
