@@ -10,11 +10,24 @@ import (
 // place is that of a value in its segment. Elements and components count from 1, and repetitions from 0.
 type place struct{ element, repetition, component int }
 
+// hasOnlyTexts reports whether a segment of X12 has no composite element. X12 cannot escape a separator, and senders
+// leave the usual one, >, in names and descriptions.
+func hasOnlyTexts(tag string) bool {
+	switch tag {
+	case "N1", "N2", "N3", "N4", "NM1", "PER", "PID", "MSG", "MTX", "NTE", "G69", "PO1", "IT1", "SAC", "ITD", "BEG", "BIG":
+		return true
+	}
+	return false
+}
+
 // values yields the values of a segment that are not empty. The elements of ISA have no parts, because they declare the
 // separators of those.
 func (s Syntax) values(segment string, yield func(place, string) bool) {
 	if strings.HasPrefix(segment, "ISA") && s.Release == 0 {
 		s.Component, s.Repetition = s.Element, 0
+	}
+	if s.Release == 0 && hasOnlyTexts(segment[:max(strings.IndexByte(segment, s.Element), 0)]) {
+		s.Component = s.Element
 	}
 	at, start, isReleased := place{component: 1}, 0, false
 	for i := 0; i <= len(segment); i++ {

@@ -43,7 +43,7 @@ func TestEditorGallery(t *testing.T) {
 		{"query-to-mail", "", `[{"sku":"007"}]`, `{"targets":[{"connection":"smtp","mail":{"to":["a@example.com"]}}]}`, `"007"`},
 		{"layout-to-table", "a.txt", "H20270301ACME\nD1234567800001250Ann\nD2345678100000075Kurz\nT00002\n", `{}`, `"Kurz"`},
 		{"edi-to-tables", "a.edi", "UNH+1+ORDERS'BGM+220+A7'LIN+1++4711:EN'QTY+21:12'UNS+S'UNT+6+1'", `{}`, `"item_number":"4711"`},
-		{"embedded-files", "", admission + "OBR|1\nOBX|1|ED|PDF||^application^pdf^Base64^JVBERi0x\n", `{}`, `"size":6`},
+		{"embedded-files", "", admission + "OBR|1\nOBX|1|ED|PDF||^application^pdf^Base64^JVBERi0xLjQgQSAlJUVPRg==\n", `{}`, `"size":16`},
 		{"mail", "a.csv", table, `{"targets":[{"name":"t","publish":{"broker":"topic","topic":"t"}}]}`, `"json":{"no":"B","n":2}`},
 	} {
 		t.Run(c.id, func(t *testing.T) {
@@ -70,7 +70,7 @@ func TestEditorSamples(t *testing.T) {
 		"a;b\n1.250;x":               "ambiguous_decimal",
 		"a;b\n01/02/2027;x":          "ambiguous_date",
 		"Stock\n\na;b\n1;x\n":        `"skip":2`,
-		"A1  Bolt\nA2  Nut\n":        `"records":"line[]"`,
+		"A1  Bolt\nA2  Nut\n":        `"records":"detail[]"`,
 		"UNB+UNOC:3+A+B'":            "has no trailer UNZ",
 		"a;b\n":                      "has no records",
 		"":                           "is empty",

@@ -341,7 +341,7 @@ export const builder = {
   'builder.shape.use': 'Stattdessen „{name}“ verwenden',
   'builder.source.kind': 'Daten kommen aus',
   'builder.source.zone': 'Zeitzone der Daten',
-  'builder.sqlite.help': 'SQLite braucht keine Einrichtung, aber die Datei wird weder repliziert noch gesichert.',
+  'builder.sqlite.help': 'SQLite braucht keine Einrichtung, aber die Datei wird nicht auf andere Knoten repliziert.',
   'builder.start': 'Anlegen und starten',
   'builder.step.add': 'Schritt hinzufügen',
   'builder.step.each': 'Hinzufügen pro',

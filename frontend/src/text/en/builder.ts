@@ -340,7 +340,7 @@ export const builder = {
   'builder.shape.use': 'Use “{name}” instead',
   'builder.source.kind': 'Data comes from',
   'builder.source.zone': 'Time zone of the data',
-  'builder.sqlite.help': 'SQLite needs no setup, but its file is neither replicated nor backed up.',
+  'builder.sqlite.help': 'SQLite needs no setup, but its file is not replicated to other nodes.',
   'builder.start': 'Create and start',
   'builder.step.add': 'Add step',
   'builder.step.each': 'Add it to each',

@@ -22,9 +22,9 @@ func toSubtotals(m *model.Model) {
 // toEmbeddedFiles writes the documents of HL7 results. Their type is ED, whose fifth component has the data.
 func toEmbeddedFiles(m *model.Model) {
 	m.Targets = []model.Target{{
-		Name: "file", Connection: m.Name + ".outbox", Each: "OBX[]", AllowEmpty: true,
+		Name: "file", Connection: m.Name + ".outbox", Each: "OBX[].OBX-5[]", AllowEmpty: true,
 		When:   &model.Condition{Field: "OBX[].OBX-2", Is: "equal", Value: "ED"},
-		File:   &model.Output{Name: "{MSH-10}-{OBX[].$index}.pdf", Format: "bytes"},
-		Fields: []model.Field{{To: output.Base64Field, Value: &model.Value{From: `OBX[].OBX-5\.5`}}},
+		File:   &model.Output{Name: "{MSH-10}-{OBX[].$index}-{OBX[].OBX-5[].$index}.pdf", Format: "bytes"},
+		Fields: []model.Field{{To: output.Base64Field, Value: &model.Value{From: "OBX[].OBX-5[].5"}}},
 	}}
 }

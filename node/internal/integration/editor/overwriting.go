@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/library/edi"
 )
 
 // This file proposes the keys and modes with which a record that arrives again adds no rows.
@@ -13,6 +14,13 @@ import (
 // uniqueKeys returns those of an existing table. A new one for changed records gets their ID as its key.
 func (d *describer) uniqueKeys(t *model.Target) [][]string {
 	isNew := t.SQL.Create && len(d.out.Keys) == 0
+	if isNew && t.Each == "" && edi.IsStandard(d.out.Model.Source.Format) {
+		// Two buyers can use one document number, so only the same message replaces a row.
+		return [][]string{
+			{"sender", "interchange_number", "message_number", "document_number"},
+			{"sender", "interchange_number", "message_number", "order_number"},
+		}
+	}
 	if !isNew || d.out.Model.Source.Position == nil || t.Each != "" {
 		return d.out.Keys
 	}

@@ -27,6 +27,8 @@ type origin struct {
 	added    bool // by a step
 	closed   bool // it has only the members that are declared
 	isCopy   bool // it is the field of a step list
+
+	hasImpliedPlaces bool // as a column of a layout
 }
 
 func (g *generator) isTable() bool {

@@ -120,11 +120,11 @@ func (c layoutCheck) column(at string, k *layout.Kind, i int) {
 	}
 	if spec.Total != nil {
 		c.require(at+".name", spec.Name)
-		c.total(at+".total", k, spec.Total)
+		c.total(at+".total", k, spec.Total, spec.Decimals)
 	}
 }
 
-func (c layoutCheck) total(at string, k *layout.Kind, total *model.LineTotal) {
+func (c layoutCheck) total(at string, k *layout.Kind, total *model.LineTotal, places *int) {
 	if c.requireChoice(at+".op", total.Op, "count, sum") == "sum" && len(total.From) == 0 {
 		c.fail(at+".from", "required")
 		return
@@ -135,6 +135,10 @@ func (c layoutCheck) total(at string, k *layout.Kind, total *model.LineTotal) {
 		isTotal := column != nil && column.Total != nil
 		if source == nil || !source.IsWithin(scope) || isTotal || slices.Contains(total.From[:i], from) {
 			c.fail(at+".from", "layout_total", "name", from)
+			return
+		}
+		if column != nil && column.Decimals != nil && places != nil && *places < *column.Decimals {
+			c.fail(strings.TrimSuffix(at, "total")+"decimals", "layout_total_places", "name", from)
 			return
 		}
 	}

@@ -1,6 +1,7 @@
 package generate
 
 import (
+	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/runtime/pipeline/layout"
 )
 
@@ -48,6 +49,7 @@ func (g *generator) declareLayout() {
 		}
 		if f.Column.IsNumber {
 			o.operand = operand{typ: o.typ, notation: plain}
+			o.hasImpliedPlaces = f.Column.Decimals != nil && *f.Column.Decimals > 0
 		}
 		if f.Column.IsNumber && !isNumber(o.typ) {
 			o.typ = "decimal"
@@ -57,4 +59,10 @@ func (g *generator) declareLayout() {
 			g.declare(f.Path, o)
 		}
 	}
+}
+
+// withPoint returns a number with implied places, unless a correction has made it ambiguous.
+func withPoint(number operand) expr.Expr {
+	label := number.label
+	return expr.Call("withPoint", func(args []any) (any, error) { return args[0], layout.RequirePoint(label, args[0]) }, number.code)
 }

@@ -74,6 +74,9 @@ func (g *generator) placeField(at string, f *model.Field, lines *layout.Layout, 
 	if c.Total != nil && f.Value != nil {
 		g.fail(at+".value", "layout_total_mapped")
 	}
+	if f.Type == "date" && f.Value != nil && f.Value.From == "$meta.time" { // the date of the file
+		f.Value = &model.Value{Op: "date_part", Args: []model.Value{*f.Value}}
+	}
 	if c.HasNumbers() && !isNumber(f.Type) {
 		f.Type, f.Exact = "decimal", false
 	}

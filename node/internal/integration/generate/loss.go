@@ -32,15 +32,25 @@ func changesOffset(zone string) bool {
 	return winter != summer
 }
 
-// onInvalid returns the effective setting. The recipient of a scheduled report cannot tell that it lacks a record.
+// onInvalid returns the effective setting. The recipient of a scheduled report, or of a file with totals, cannot tell that it lacks a record.
 func (g *generator) onInvalid() string {
 	chosen := g.choice("on_invalid", g.m.OnInvalid, "reject, fail")
 	s := g.m.Source
 	isFetched := s.Query != nil || s.Request != nil || s.QueryRows
-	if chosen == "" && isFetched && slices.ContainsFunc(g.m.Targets, writesPerRun) {
+	looksComplete := func(t model.Target) bool { return writesPerRun(t) && (isFetched || writesTotals(t)) }
+	if chosen == "" && slices.ContainsFunc(g.m.Targets, looksComplete) {
 		return "fail"
 	}
 	return chosen
+}
+
+func writesTotals(t model.Target) bool {
+	out := t.File
+	if t.Mail != nil {
+		out = t.Mail.Attachment
+	}
+	isTotal := func(c model.Column) bool { return c.Total != nil }
+	return out != nil && slices.ContainsFunc(out.Layout, func(l model.Line) bool { return slices.ContainsFunc(l.Columns, isTotal) })
 }
 
 func writesPerRun(t model.Target) bool {

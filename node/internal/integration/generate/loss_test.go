@@ -13,6 +13,7 @@ func TestReportFailsOnInvalid(t *testing.T) {
 		"source: {request: {}}, targets: [{file: {format: csv}}]":                   "fail",
 		"source: {query: {}}, targets: [{file: {format: csv}}], on_invalid: reject": "reject",
 		"source: {query: {}}, targets: [{file: {format: csv, per: record}}]":        "",
+		"targets: [{file: {layout: [{columns: [{total: {op: count}}]}]}}]":          "fail",
 		"source: {format: csv}, targets: [{file: {format: csv}}]":                   "",
 	} {
 		if got := newGenerator(mustParse(t, "{"+text+"}")).onInvalid(); got != want {

@@ -68,6 +68,9 @@ func (g *generator) read(s scope, at, text string) operand {
 	if list != nil {
 		g.fail(at, "field_repeated", "path", text, "list", list.String())
 	}
+	if g.lines != nil && g.known[g.quietPath(text).String()].hasImpliedPlaces {
+		value.code = withPoint(value)
+	}
 	return value
 }
 

@@ -226,6 +226,6 @@ func (g *generator) checkField(t *target, f field) {
 	g.onlyWith(f.at+".write", f.Write != "" && !isParsed(f.Type), "type: decimal, date, datetime")
 	g.onlyWith(f.at+".exact", f.Exact && cmp.Or(f.Type, "text") != "text", "type: text")
 	g.onlyWith(f.at+".cell_format", f.CellFormat != "" && (!t.isWorkbook || !isNumber(f.Type) && !isDate(f.Type) || f.Quoted), "numbers and dates in a workbook")
-	g.limit(f.at+".cell_format", len(f.CellFormat), 255)
+	g.checkCellFormat(f.at+".cell_format", f.CellFormat)
 	g.onlyWith(f.at+".retain", f.Retain && t.flat && t.SQL == nil, "sql")
 }

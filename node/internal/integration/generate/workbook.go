@@ -2,6 +2,7 @@ package generate
 
 import (
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +15,19 @@ import (
 
 // defaultSheet is the name of a sheet for which none is set.
 const defaultSheet = "Sheet1"
+
+var (
+	formatLiterals = regexp.MustCompile(`"[^"]*"|\[[^\]]*\]|[\\_*].|(?i:general)`)
+	// foreignFormat matches an open quote, a decimal comma, and the days and years of other languages.
+	foreignFormat = regexp.MustCompile(`["\[]|\.#+0,|0,0+(?:[^0#,.]|$)|(?i:tt|jj|aaaa)`)
+)
+
+// checkCellFormat rejects a format that would show another number, or make a spreadsheet repair the file.
+func (g *generator) checkCellFormat(at, format string) {
+	if g.limit(at, len(format), 255) && foreignFormat.MatchString(formatLiterals.ReplaceAllString(format, "")) {
+		g.fail(at, "cell_format_notation")
+	}
+}
 
 func hasSheetTemplate(out *model.Output) bool {
 	return out.Format == "xlsx" && slices.ContainsFunc(templatePaths(out.Sheet), func(path string) bool { return path != "" })

@@ -34,7 +34,7 @@ var (
 	// listTags are lists even if the sample has one.
 	listTags = append([]string{"NAD", "N1", "CPS", "ALC", "SAC"}, lineTags...)
 	// coreTags are the segments without which a message is of no use. All others are optional.
-	coreTags = append([]string{"BGM", "QTY", "BEG", "BIG", "BSN"}, lineTags...)
+	coreTags = append([]string{"BGM", "QTY", "PRI", "BEG", "BIG", "BSN"}, lineTags...)
 )
 
 // Loops proposes the type and the layout for the first message of a sample. The type is empty if others differ.

@@ -56,4 +56,4 @@ var (
 )
 
 // syntaxTerms only say how to read a message, so new targets omit them.
-var syntaxTerms = []string{"message_number", "message_type", "version", "date_format"}
+var syntaxTerms = []string{"message_type", "version", "date_format"}

@@ -207,9 +207,13 @@ func (t *Text) Layout(forWriting bool) []model.Line {
 		kinds[i] = l.kind
 	}
 	lines := structureOf([][]string{kinds}, "")
+	nestBatch(lines)
 	nameLines(lines)
 	lines = t.WithColumns(lines, forWriting)
 	t.proposeTotals(lines)
+	if forWriting { // the number of such lines cannot be computed
+		return lines
+	}
 	return append(lines, padding...)
 }
 
@@ -275,6 +279,19 @@ func contentsOf(sequences [][]string, kind string, children []string) (contents 
 	return contents
 }
 
+// nestBatch takes a second header and a second trailer for those of a batch, of which a later file can have several.
+func nestBatch(lines []model.Line) {
+	n := len(lines)
+	isSingle := func(l model.Line) bool { return l.Once }
+	if n < 5 || count(lines[:2], isSingle)+count(lines[n-2:], isSingle) < 4 || slices.ContainsFunc(lines, func(l model.Line) bool { return l.Under != "" }) {
+		return
+	}
+	lines[1].Once = false
+	for i := 2; i < n-1; i++ {
+		lines[i].Under = lines[1].Starts
+	}
+}
+
 func nameLines(lines []model.Line) {
 	names := map[string]string{}
 	repeating := count(lines, func(l model.Line) bool { return !l.Once })
@@ -286,7 +303,7 @@ func nameLines(lines []model.Line) {
 		case isFrame && i == len(lines)-1:
 			l.Name = "trailer"
 		case !l.Once && repeating == 1:
-			l.Name = "line"
+			l.Name = "detail"
 		default:
 			l.Name = "line_" + strings.TrimSpace(l.Starts)
 		}

@@ -28,22 +28,26 @@ func TestLayouts(t *testing.T) {
 	for _, c := range []struct{ name, sample, format, want string }{
 		{
 			"stock.txt", "00W1  20270301\n10A1001 Hex bolt    000012500+\n10A1002 Nut         000000750-\n10B2001 Washer, 8mm 000100000+\n99000003000000111750\n", "fixed",
-			"header! 00 4 8; line 10 6 12 10; trailer! 99 6count[line] 12sum[line.number3]",
+			"header! 00 4 8; detail 10 6 12 10; trailer! 99 6count[detail] 12sum[detail.number3]",
 		},
 		{
 			"pay.csv", "H20270301ACME\nD1234567800001250Smith, Ann\nD2345678100000075Kurz\nD3456781200099000Li\nT00005\n", "fixed",
-			"header! H 8 4; line D 8 8 10; trailer! T 5count[]",
+			"header! H 8 4; detail D 8 8 10; trailer! T 5count[]",
 		},
 		{
 			"orders.dat", "HDR20270301\nORD4711  Meier\nPOSA1    00002\nPOSB2    00010\nORD4712  Kurz\nPOSA1    00001\nEND00002\n", "fixed",
 			"header! HDR 8; line_ORD ORD 6 5; line_POS<line_ORD POS 6 5; trailer! END 5count[line_ORD]",
 		},
-		{"plain.txt", "A1001  Bolt      00012\nA1002  Nut       00300\nB2001  Washer    00007\n", "fixed", "line  7 10 5"},
+		{
+			"batch.ach", "1 BANK 20270301\n5 PAYROLL      1\n6 Ann   0000001250\n6 Kurz  0000000075\n6 Li    0000099000\n82000000037113\n9 0000037113\n", "fixed",
+			"header! 1 6 8; line_5 5 14 1; line_6<line_5 6 1 6 10; line_8<line_5! 8 3 6count[line_6] 4; trailer! 9 1 6count[line_6] 4",
+		},
+		{"plain.txt", "A1001  Bolt      00012\nA1002  Nut       00300\nB2001  Washer    00007\n", "fixed", "detail  7 10 5"},
 		{
 			"bank.csv", "H;20270301\nD;A1;Meier;12,50\nD;B2;\"Kurz; Li\";0,75\nT;2;13,25\n", "csv",
-			"header! H 0; line D 0 0 0; trailer! T 0count[line] 0sum[line.column3]",
+			"header! H 0; detail D 0 0 0; trailer! T 0count[detail] 0sum[detail.column3]",
 		},
-		{"saved.csv", "H,20270301,,\nD,A1,x,1\nD,B2,y,7\nT,8,,\n", "csv", "header! H 0 0 0; line D 0 0 0; trailer! T 0sum[line.column3] 0 0"},
+		{"saved.csv", "H,20270301,,\nD,A1,x,1\nD,B2,y,7\nT,8,,\n", "csv", "header! H 0 0 0; detail D 0 0 0; trailer! T 0sum[detail.column3] 0 0"},
 	} {
 		text := Delimited(c.sample)
 		if text == nil {

@@ -1,6 +1,7 @@
 package propose
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -61,6 +62,9 @@ func (t *Text) possibleTotals(lines []model.Line, contents [][]sampleLine) (tota
 	repeating := slices.DeleteFunc(slices.Clone(lines), func(l model.Line) bool { return l.Once })
 	for _, line := range repeating {
 		for i, c := range line.Columns {
+			if t.count(line.Starts) < 2 { // the sum of one value is any copy of it
+				break
+			}
 			add(model.LineTotal{Op: "sum", From: []string{line.Name + "." + c.Name}}, func(content []sampleLine) string { return t.sum(line, i, content) })
 		}
 	}
@@ -107,6 +111,9 @@ func (t *Text) proposeTotals(lines []model.Line) {
 			t.splitAtTotals(line, found[i][0], totals)
 		}
 		for j := range line.Columns {
+			if c := &line.Columns[j]; strings.HasPrefix(c.Name, "number") && c.Sign == "" { // a cut trailer then fails the file
+				c.Decimals = new(0)
+			}
 			t.proposeTotal(line, j, found[i], totals)
 		}
 	}
@@ -122,6 +129,9 @@ func (t *Text) splitAtTotals(line *model.Line, example sampleLine, totals []poss
 			digits += cells[to]
 		}
 		widths := widthsOfTotals(strings.TrimRight(digits, "+-"), totals)
+		if widths == nil && !strings.ContainsAny(digits, "+-") {
+			widths = widthsAroundCount(digits, totals)
+		}
 		to = max(to, from+1)
 		if widths == nil {
 			columns = append(columns, line.Columns[from:to]...)
@@ -137,6 +147,23 @@ func (t *Text) splitAtTotals(line *model.Line, example sampleLine, totals []poss
 	}
 	line.Columns = columns
 	numberColumns(columns)
+}
+
+// widthsAroundCount finds the largest count among numbers that are no totals, or returns nil.
+func widthsAroundCount(digits string, totals []possibleTotal) []int {
+	const width, minZeros = 6, 3
+	largest := 0
+	for _, total := range totals {
+		if n, err := strconv.Atoi(total.values[0]); err == nil && total.Op == "count" && len(total.From) > 0 {
+			largest = max(largest, n)
+		}
+	}
+	padded := fmt.Sprintf("%0*d", max(width, len(strconv.Itoa(largest))+minZeros), largest)
+	before, after, isFound := strings.Cut(digits, padded)
+	if !isFound || largest < 2 {
+		return nil
+	}
+	return slices.DeleteFunc([]int{len(before), len(padded), len(after)}, func(n int) bool { return n == 0 })
 }
 
 // widthsOfTotals returns nil unless some digits consist of totals with leading zeros.

@@ -95,6 +95,9 @@ func OwnFields(source model.Source, fields []model.SourceField) []model.SourceFi
 	elements := listDepth(asList(pathOf(records))) - 1
 	isDocument := source.Request == nil && (source.Format == "json" || source.Format == "xml")
 	return slices.DeleteFunc(slices.Clone(fields), func(f model.SourceField) bool {
+		if f.Term == "sender" || f.Term == "interchange_number" { // they identify a message
+			return false
+		}
 		path := withoutRows(pathOf(f.Path))
 		describesInput := !isDocument || slices.ContainsFunc(namesOf(path), isEnvelope)
 		return isAround(path) && (path.ParentDepth() > elements && describesInput || listDepth(path) > 0)

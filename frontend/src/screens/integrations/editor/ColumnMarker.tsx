@@ -1,26 +1,19 @@
 // Shows lines of a sample in their columns. A click adds or removes a boundary; the table of columns does the same by keyboard.
-import { type MouseEvent, useState } from 'react'
 import type { IntegrationColumn, IntegrationLine } from '../../../api/types'
 import { t } from '../../../text'
 import { toggleBoundary, widthOf } from './layouts'
 
+/** The length of the examples that a node returns. */
+const maxMarked = 2000
+
 export function ColumnMarker({ line: { name, starts = '', columns = [] }, texts, onChange }: { line: IntegrationLine; texts: readonly string[]; onChange: (columns: IntegrationColumn[]) => void }) {
-  const [hovered, setHovered] = useState<number>()
   const rows = texts.map((text) => Array.from(text))
   const covered = starts.length + widthOf(columns)
   const length = Math.max(covered, ...rows.map((row) => row.length))
   const parts = [{ kind: 'prefix', width: starts.length }, ...columns.map((one) => ({ ...one, kind: one.name ? 'column' : 'filler' })), { kind: 'rest', width: length - covered }]
-  const positionOf = ({ clientX, currentTarget }: MouseEvent) => {
-    const { left, width } = currentTarget.getBoundingClientRect()
-    return Math.round(((clientX - left) / width) * length)
-  }
   return (
     <div className="builder-marker" tabIndex={0} role="group" aria-label={t('builder.layout.marker', { name })}>
-      <div
-        role="presentation" style={{ width: `${length}ch` }} title={hovered === undefined ? undefined : t('builder.layout.position', { n: hovered + 1 })}
-        onMouseMove={(event) => setHovered(positionOf(event))} onMouseLeave={() => setHovered(undefined)}
-        onClick={(event) => onChange(toggleBoundary(columns, positionOf(event) - starts.length))}
-      >
+      <div style={{ width: `${length}ch` }}>
         {parts.map(({ kind, width = 0, ...part }, i) => {
           const from = widthOf(parts.slice(0, i))
           return width > 0 && (
@@ -30,7 +23,13 @@ export function ColumnMarker({ line: { name, starts = '', columns = [] }, texts,
             </div>
           )
         })}
-        {hovered !== undefined && <i style={{ left: `${hovered}ch` }} />}
+        {/* Each position has its own element, because WebKit's coordinates are wrong in a zoomed page. */}
+        {Array.from({ length: Math.min(length, maxMarked) }, (_, i) => (
+          <i
+            key={i} role="presentation" style={{ left: `${i + 0.5}ch` }} title={t('builder.layout.position', { n: i + 2 })}
+            onClick={() => onChange(toggleBoundary(columns, i + 1 - starts.length))}
+          />
+        ))}
       </div>
     </div>
   )

@@ -81,9 +81,13 @@ function ColumnOptions({ at, lines, column: { total }, isFixed }: { at: Path; li
   const { set } = useEditing()
   const isWritten = at[0] === 'targets'
   const sources = total?.op === 'sum' ? lines.flatMap((line) => line.columns?.flatMap((one) => (one.name && !one.total ? `${line.name}.${one.name}` : [])) ?? []) : lines.map((line) => line.name)
+  const chooseTotal = (op: string | undefined) => {
+    set([...at, 'total'], op === 'none' || !op ? undefined : { op })
+    if (op === 'sum') set([...at, 'decimals'], undefined) // it gets those of its columns
+  }
   return (
     <div className="builder-options builder-grid">
-      <Choice at={[...at, 'total', 'op']} label="builder.layout.total" help={isWritten ? 'builder.layout.total.written' : 'builder.layout.total.read'} group="lineTotal" values={['none', 'count', 'sum']} onChange={(op) => set([...at, 'total'], op === 'none' ? undefined : { op })} />
+      <Choice at={[...at, 'total', 'op']} label="builder.layout.total" help={isWritten ? 'builder.layout.total.written' : 'builder.layout.total.read'} group="lineTotal" values={['none', 'count', 'sum']} onChange={chooseTotal} />
       {total && <Choices at={[...at, 'total', 'from']} label="builder.layout.total.from" placeholder={total.op === 'count' && !total.from?.length ? t('builder.layout.allLines') : undefined} options={sources.map((value) => ({ value, label: value }))} />}
       <Choice at={[...at, 'sign']} label="builder.layout.sign" group="sign" values={['leading', 'trailing']} />
       {isFixed && <Choice at={[...at, 'align']} label="builder.layout.align" group="align" values={['left', 'right']} placeholder={t('builder.layout.byType')} />}

@@ -14,7 +14,7 @@ import { Columns, NameInput } from './Columns'
 import { isWithin, useEditing, useError, useSetting } from './context'
 import { AddButton, Check, IconButton, More, Text } from './controls'
 import { type Draft, freeName, moved, put } from './draft'
-import { ancestry, isEdi, pathFromRecords, renamedPath, type Renaming, withPrefix, withReferences } from './layouts'
+import { ancestry, hasTotals, isEdi, pathFromRecords, renamedPath, type Renaming, withPrefix, withReferences } from './layouts'
 
 /** Scrolls to an element once its lines are proposed, because they need a check. */
 function useReveal(hasLines: boolean) {
@@ -39,6 +39,7 @@ export function SourceLayout() {
     <>
       <div ref={heading} className="builder-heading"><h3>{t('builder.layout')}</h3>{propose}</div>
       {!source.columns && <p className="small quiet">{t(layout.length === 0 ? 'builder.layout.empty' : format === 'fixed' ? 'builder.layout.help' : 'builder.layout.several.help')}</p>}
+      {layout.length > 1 && !hasTotals(layout) && <p className="small warn-text">{t('builder.layout.unverified')}</p>}
       {!source.columns && lines}
     </>
   )

@@ -2,6 +2,7 @@
 import type { IntegrationMail, IntegrationModel, IntegrationOutput } from '../../../api/types'
 import { type Draft, freeName, put } from './draft'
 import { pathLabel } from './paths'
+import { hasTotals } from './layouts'
 
 /** Names a business key after the last part of its path. */
 const keyName = (path: string): string =>
@@ -41,7 +42,7 @@ export const isMailPerRun = (mail: IntegrationMail | undefined): boolean => (mai
 
 /** The recipient of a report cannot tell that records are missing, so by default an invalid one fails the run. */
 export const isReport = ({ source, targets }: IntegrationModel): boolean =>
-  !!(source.query ?? source.request) && targets.some(({ file, mail }) => isPerRun(file) || isMailPerRun(mail))
+  targets.some(({ file, mail }) => (!!(source.query ?? source.request) || hasTotals((file ?? mail?.attachment)?.layout)) && (isPerRun(file) || isMailPerRun(mail)))
 
 /** The setting on_invalid, or its default. */
 export const onInvalidOf = (model: IntegrationModel): string => model.on_invalid || (isReport(model) ? 'fail' : 'reject')

@@ -69,3 +69,5 @@ export const withReferences = (lines: readonly IntegrationLine[], renaming: Rena
     columns: line.columns.map(({ total, ...column }) => ({ ...column, ...(total && { total: { ...total, from: total.from?.map((one) => renamedPath(one, renaming, total.op === 'sum')) ?? [] } }) })),
   }),
 }))
+
+export const hasTotals = (lines: readonly IntegrationLine[] = []): boolean => lines.some((line) => line.columns?.some((one) => one.total))

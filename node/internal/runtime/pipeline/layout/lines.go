@@ -21,7 +21,8 @@ type lineSource interface {
 	// starts reports whether that line has the prefix of a kind.
 	starts(k *Kind) bool
 	// cut returns a trimmed text for each column. The next call overwrites them. isWhole means that no end can be missing.
-	cut(k *Kind) (cells []string, isWhole bool, err error)
+	// With onlyNumbers, the other texts may be empty.
+	cut(k *Kind, onlyNumbers bool) (cells []string, isWhole bool, err error)
 }
 
 // fixedLines is the source for fixed-width text.
@@ -67,12 +68,18 @@ func isPrintableASCII(text string) bool {
 	return true
 }
 
-func (f *fixedLines) cut(k *Kind) (_ []string, isWhole bool, err error) {
+func (f *fixedLines) cut(k *Kind, onlyNumbers bool) (_ []string, isWhole bool, err error) {
 	text, length := f.text, len(f.text)
-	offset := func(position int) int { return min(position, len(text)) }
-	if isASCII := isPrintableASCII(text); !isASCII || !f.isSimple {
-		offsets := f.positions.Offsets(text, k.width)
-		length, offset = len(offsets)-1, func(position int) int { return offsets[min(position, len(offsets)-1)] }
+	var offsets []int // nil if the positions are the offsets
+	offset := func(position int) int {
+		if offsets == nil {
+			return min(position, length)
+		}
+		return offsets[min(position, length)]
+	}
+	if !f.isSimple || !isPrintableASCII(text) {
+		offsets = f.positions.Offsets(text, k.width)
+		length = len(offsets) - 1
 		if err := f.checkShift(k, length); err != nil {
 			return nil, false, err
 		}
@@ -85,7 +92,10 @@ func (f *fixedLines) cut(k *Kind) (_ []string, isWhole bool, err error) {
 		if from == records.InsideCharacter || to == records.InsideCharacter {
 			return nil, false, fmt.Errorf("the column %s starts or ends inside a character; check the layout and file.byte_positions", fault.Quote(c.Name))
 		}
-		cell := strings.TrimSpace(text[from:to])
+		cell := ""
+		if !onlyNumbers || c.HasNumbers() {
+			cell = strings.TrimSpace(text[from:to])
+		}
 		if length < c.from+c.Width && cell != "" && c.isCutAt(length) {
 			return nil, false, fmt.Errorf("the line ends inside the number %s; the file may be incomplete, or the layout is wrong", fault.Quote(c.Name))
 		}
@@ -101,6 +111,16 @@ func (f *fixedLines) cut(k *Kind) (_ []string, isWhole bool, err error) {
 func (c *Column) isCutAt(length int) bool {
 	lacksOnlySign := c.Sign == "trailing" && length == c.from+c.Width-1
 	return c.HasNumbers() && c.Align != "left" && !lacksOnlySign
+}
+
+// numberAfter returns the first number of fixed-width text that a line of some length does not reach, or nil.
+func (k *Kind) numberAfter(length int) *Column {
+	for _, c := range k.Columns {
+		if c.Width > 0 && c.from >= length && c.HasNumbers() {
+			return c
+		}
+	}
+	return nil
 }
 
 // checkShift rejects a line in which special characters have moved the later columns.
@@ -150,7 +170,7 @@ func (d *delimitedLines) next() (int, string, error) {
 
 func (d *delimitedLines) starts(k *Kind) bool { return k.Starts == "" || d.fields[0] == k.Starts }
 
-func (d *delimitedLines) cut(k *Kind) (_ []string, isWhole bool, _ error) {
+func (d *delimitedLines) cut(k *Kind, _ bool) (_ []string, isWhole bool, _ error) {
 	fields := d.fields[min(len(k.Starts), 1):]
 	count := min(len(fields), len(k.Columns))
 	if slices.ContainsFunc(fields[count:], isFilled) {

@@ -38,6 +38,9 @@ func (c *Column) readNumber(text string, mark byte) (number string, ok bool) {
 			return "", false
 		}
 		whole, fraction = digits[:at], digits[at+1:]
+		if fraction == "" && c.places > 0 { // see [RequirePoint]
+			fraction = "0"
+		}
 	} else if c.places > 0 {
 		at := max(len(digits)-c.places, 0)
 		whole, fraction, zeros = digits[:at], digits[at:], max(c.places-len(digits), 0)

@@ -77,7 +77,7 @@ func (p *parser) unknownLine(text string) error {
 		fault.Quote(start), strings.Join(prefixes, ", "))
 }
 
-const structureAdvice = "; correct the file, or the order, under and once of the layout's lines"
+const structureAdvice = "; correct the file, or the order and nesting of the layout's lines"
 
 func (p *parser) misplaced(k *Kind) error {
 	if !p.hasParent(k) {

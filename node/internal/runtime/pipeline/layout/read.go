@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"unicode/utf8"
 
 	"signalbox.internal/node/internal/payload/records"
 	"signalbox.internal/node/internal/runtime/pipeline/convert"
 	"signalbox.internal/node/internal/runtime/pipeline/source/parent"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
+	"signalbox.internal/node/library/fault"
 )
 
 // maxRetained limits what the first pass retains for $parent, in bytes.
@@ -81,8 +83,9 @@ type parser struct {
 
 	open     []node
 	tally    tally
-	number   int  // of the current line
-	mayBeCut bool // it is part of a record, and its end may be missing
+	number   int     // of the current line
+	mayBeCut bool    // it is part of a record, and its end may be missing
+	lacking  *Column // a number that it lacks, if it occurs once
 	isEnded  bool
 
 	retained     [][]*value.Object // by depth, in their order
@@ -173,7 +176,9 @@ func (p *parser) step() error {
 	if p.open == nil {
 		err = p.enter(p.File, "", nil)
 	}
-	if p.isEnded {
+	if p.isEnded && p.lacking != nil && !p.IsPartial {
+		err = fmt.Errorf("the file ends before the number %s, so it is incomplete; ask its sender for a new one", fault.Quote(p.lacking.Name))
+	} else if p.isEnded {
 		err = p.closeTo(0)
 	} else if err == nil {
 		err = p.add(text)
@@ -196,15 +201,16 @@ func (p *parser) add(text string) error {
 	if err != nil {
 		return err
 	}
-	cells, isWhole, err := p.lines.cut(k)
+	cells, isWhole, err := p.lines.cut(k, p.isFirst && k.IsWithin(p.record))
 	if err == nil {
 		err = p.closeTo(k.Depth)
 	}
 	if err != nil {
 		return err
 	}
+	p.lacking = nil
 	if k.Once {
-		p.open[k.Depth-1].passed = k.place + 1
+		p.open[k.Depth-1].passed, p.lacking = k.place+1, k.numberAfter(utf8.RuneCountInString(text))
 	}
 	p.mayBeCut = !isWhole && !k.Once && k.IsWithin(p.record)
 	if err := p.enter(k, strings.TrimRight(text, " "), cells); err != nil || len(k.Children) > 0 {

@@ -2,7 +2,9 @@ package layout
 
 import (
 	"fmt"
+	"strings"
 
+	"signalbox.internal/node/internal/runtime/pipeline/reject"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/library/decimal"
 	"signalbox.internal/node/library/fault"
@@ -50,8 +52,20 @@ func (p *parser) readColumns(n *node, cells []string, isInRecord bool) error {
 	return nil
 }
 
+var lacksPoint = reject.Reason{
+	Code: "column_needs_point", Text: "{field}: {value} has two readings, because its column has implied decimals; write it with a decimal point, as in 125.00",
+}
+
+// RequirePoint rejects a value of a column with implied places that lacks its decimal point. Only a correction can.
+func RequirePoint(field string, v any) error {
+	if text, isText := v.(string); isText && strings.TrimSpace(text) != "" && !strings.Contains(text, ".") {
+		return lacksPoint.New("field", field, "value", reject.Excerpt(text)).WithFields(field)
+	}
+	return nil
+}
+
 func (c *Column) notNumber(text string) error {
-	return fmt.Errorf("the column %s has %s, which is not a number; correct it, or check the column's width and sign, and source.decimal", fault.Quote(c.Name), fault.Quote(text))
+	return fmt.Errorf("the column %s has %s, which is not a number; correct it, or check the column's width and sign, and the decimal mark", fault.Quote(c.Name), fault.Quote(text))
 }
 
 // numberOf returns a text in plain notation. Without implied places, it can have thousands separators too.

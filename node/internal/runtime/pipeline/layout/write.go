@@ -14,14 +14,14 @@ import (
 var (
 	tooWide = reject.Reason{
 		Code: "column_too_narrow",
-		Text: "{field}: {value} needs {length} positions, but its column has {limit}; shorten the value with a function, or widen the column",
+		Text: "{field}: {value} needs {length} positions, but its column has {limit}; widen the column, change the format of a date, or shorten a text with a function",
 	}
 	tooPrecise = reject.Reason{
-		Code: "column_too_precise", Text: "{field}: {value} has more than the column's {limit} decimal places; set the field's option round to {limit}",
+		Code: "column_too_precise", Text: "{field}: {value} has more than the column's {limit} decimal places; check its implied decimals with the receiver before you round",
 	}
 	notNumber = reject.Reason{Code: "column_not_number", Text: "{field}: {value} is not a number, but its column has decimal places, a sign or a total"}
 	hasBreak  = reject.Reason{
-		Code: "column_control_character", Text: "{field}: {value} has a line break or a tab, which would shift the columns; replace it with a function",
+		Code: "column_control_character", Text: "{field}: {value} has a line break or another control character, which would shift the columns; replace it with a function",
 	}
 	needsCharset = reject.Reason{
 		Code: "column_charset",
@@ -246,6 +246,9 @@ func (c *Column) pad(before, content, after string, count int, isNumber bool) st
 	isRight, fill := c.Align == "right", cmp.Or(c.Fill, " ")
 	if isNumber && c.Align != "left" {
 		isRight, fill = true, cmp.Or(c.Fill, "0")
+	}
+	if unsigned, isNegative := strings.CutPrefix(content, "-"); isNegative && isPlain(strings.Replace(unsigned, ",", ".", 1)) {
+		before, content = "-", unsigned // a number that is mapped as text
 	}
 	switch padding := strings.Repeat(fill, count); {
 	case !isRight:

@@ -1,6 +1,7 @@
 package output
 
 import (
+	"bytes"
 	"encoding/base64"
 	"io"
 	"mime"
@@ -22,6 +23,9 @@ var (
 	notAFile = reject.Reason{
 		Code: "not_file", Text: "the record is not a file; the format bytes requires a source with the same format",
 	}
+	notPDF = reject.Reason{
+		Code: "not_complete_pdf", Text: "{name} would not be a complete PDF document; check the type and encoding of the content, and whether its sender splits it",
+	}
 	notBase64 = reject.Reason{Code: "not_base64", Text: "{value} is not a complete file in base64; check the mapped field, or ask its sender for a new one"}
 )
 
@@ -31,19 +35,31 @@ func decode(content any) ([]byte, error) {
 	if !isText {
 		return nil, notAFile.New()
 	}
-	data, err := base64.StdEncoding.DecodeString(strings.Join(strings.Fields(text), ""))
-	if err != nil {
+	const minHex = 32 // base64 of that length has other letters too
+	compact := strings.Join(strings.Fields(text), "")
+	isHex := len(compact) >= minHex && strings.Trim(compact, "0123456789ABCDEFabcdef") == "" && strings.Trim(compact, "A") != ""
+	data, err := base64.StdEncoding.DecodeString(compact)
+	if err != nil || isHex {
 		return nil, notBase64.New("value", reject.Excerpt(text))
 	}
 	return data, nil
 }
 
-func checkBytes(content any) error {
+// checkBytes also rejects a part of a PDF document, which is valid base64.
+func checkBytes(name string, content any) error {
 	if _, isReceived := value.AsBlob(content); isReceived {
 		return nil
 	}
-	_, err := decode(content)
-	return err
+	data, err := decode(content)
+	if err != nil {
+		return err
+	}
+	const margin = 1024 // readers accept that much before the start and after the end
+	hasStart, hasEnd := bytes.Contains(data[:min(len(data), margin)], []byte("%PDF-")), bytes.Contains(data[max(len(data)-margin, 0):], []byte("%%EOF"))
+	if strings.EqualFold(path.Ext(name), ".pdf") && (!hasStart || !hasEnd) {
+		return notPDF.New("name", reject.Excerpt(name))
+	}
+	return nil
 }
 
 func showBytes(content any) (any, error) {

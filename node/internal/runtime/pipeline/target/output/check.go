@@ -22,7 +22,7 @@ func (w *writer) checkFile(run *pipeline.Run, result any) error {
 		return err
 	}
 	if w.Format == "bytes" {
-		return checkBytes(value.Get(result, "content"))
+		return checkBytes(value.AsString(value.Get(result, "name")), value.Get(result, "content"))
 	}
 	if w.lines != nil {
 		w.checked = w.newLineWriter()
