@@ -29,9 +29,10 @@ type scanner struct {
 func isBreak(b byte) bool { return b == '\n' || b == '\r' }
 
 func (s *scanner) noteBreak(b byte) {
-	if b == '\n' {
+	switch b {
+	case '\n':
 		s.feeds++
-	} else if b == '\r' {
+	case '\r':
 		s.returns++
 	}
 }

@@ -16,7 +16,7 @@ func fixedWidth(list []article) string {
 	cents := 0
 	for _, a := range list {
 		fmt.Fprintf(&file, "10%-12s%-50s%07d%011d+%s%-8s\n", a.sku, a.name, a.qty, a.cents, a.day.Format("20060102"), a.format("%[6]s"))
-		cents += int(a.cents)
+		cents += a.cents
 	}
 	return file.String() + fmt.Sprintf("99%09d%015d\n", len(list), cents)
 }

@@ -14,13 +14,18 @@ type object = map[string]any
 // part adds something to a starting model.
 type part func(m *model.Model)
 
+func modelOf(name, zone string, parts []part) model.Model {
+	m := model.Model{Version: model.Version, Name: name, Source: model.Source{Zone: zone}, Targets: []model.Target{}}
+	for _, add := range parts {
+		add(&m)
+	}
+	return m
+}
+
 // Gallery returns the starting points of an integration with a name, in a time zone. Those that listen get address.
 func Gallery(name, zone, address string) integrationapi.Gallery {
 	start := func(id string, parts ...part) integrationapi.Starter {
-		m := model.Model{Version: model.Version, Name: name, Source: model.Source{Zone: zone}, Targets: []model.Target{}}
-		for _, add := range parts {
-			add(&m)
-		}
+		m := modelOf(name, zone, parts)
 		return integrationapi.Starter{ID: id, Model: m, Definitions: usedDefinitions(m, startingDefinitions(name))}
 	}
 	csv, fromHL7 := fromFiles("csv", "*.csv"), fromMLLP(address)

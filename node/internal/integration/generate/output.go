@@ -25,7 +25,7 @@ func (g *generator) fileWriter(t *target) deferred[pipeline.Writer] {
 		t.combined = t.each.list != nil && deepestList(templatePaths(out.Name)) == nil && !t.isEmbedded
 		t.envelope = func(s scope, content expr.Expr) expr.Expr {
 			var result expr.Fields
-			return g.withFile(s, t, at, out, &result, content)
+			return g.withFile(s, t, &result, g.fileName(s, at, out), content)
 		}
 	}
 	g.dependOn("file", t.Connection)
@@ -33,8 +33,8 @@ func (g *generator) fileWriter(t *target) deferred[pipeline.Writer] {
 }
 
 // withFile completes a result that is a file.
-func (g *generator) withFile(s scope, t *target, at string, out *model.Output, result *expr.Fields, content expr.Expr) expr.Expr {
-	result.Set("name", g.fileName(s, at, out))
+func (g *generator) withFile(s scope, t *target, result *expr.Fields, name, content expr.Expr) expr.Expr {
+	result.Set("name", name)
 	result.Set("content", content)
 	if len(t.frame) > 0 {
 		result.Set("frame", g.structure(s, t, t.frame, 0))
@@ -182,7 +182,7 @@ func (g *generator) setAttachment(t *target, at string, o *mail.Options) {
 	texts := slices.Concat(m.To, m.Cc, []string{m.Subject, m.Text, out.Name})
 	t.combined = t.each.list != nil && deepestList(templatePaths(texts...)) == nil && !t.isEmbedded
 	t.envelope = func(s scope, content expr.Expr) expr.Expr {
-		return g.withFile(s, t, at+".attachment", out, g.mailEnvelope(s, at, m), content)
+		return g.withFile(s, t, g.mailEnvelope(s, at, m), g.fileName(s, at+".attachment", out), content)
 	}
 }
 

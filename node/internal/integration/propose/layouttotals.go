@@ -39,9 +39,10 @@ func (t *Text) contents(lines []model.Line, trailer model.Line) (all [][]sampleL
 	parent := lines[slices.IndexFunc(lines, func(l model.Line) bool { return l.Name == trailer.Under })]
 	start := 0
 	for i, l := range t.lines {
-		if l.kind == parent.Starts {
+		switch l.kind {
+		case parent.Starts:
 			start = i
-		} else if l.kind == trailer.Starts {
+		case trailer.Starts:
 			all = append(all, t.lines[start:i+1])
 		}
 	}

@@ -14,7 +14,7 @@ func isAround(path model.Path) bool { return path.ParentDepth() > 0 }
 // levelsOf returns the path of the records, and of each element around them up to the document.
 func levelsOf(records model.Path) []model.Path {
 	levels := []model.Path{records}
-	for end := len(records) - 1; end >= 0; end-- {
+	for end := range slices.Backward(records) {
 		if end == 0 || records[end-1].List {
 			levels = append(levels, records[:end])
 		}

@@ -5,6 +5,7 @@ import { t } from '../../../text'
 import { Condition, newCondition } from './Condition'
 import { useEditing, useError } from './context'
 import { AddButton, Choice, Choices, KindSelect, More, useFieldPicker } from './controls'
+import { put } from './draft'
 import { listsOf, pathOptions } from './paths'
 import { SortSettings } from './Sort'
 import { Totals } from './Totals'
@@ -26,7 +27,7 @@ export function ListSettings({ at, list }: { at: Path; list: IntegrationList }) 
       <div className="builder-grid">
         <Select
           label={t('builder.list')} placeholder={t('builder.choose')} searchable allowDeselect={false} error={useError([...at, 'from'])} data={lists} renderOption={renderOption} value={from || null}
-          onChange={(next) => next && next !== from && set(at, { from: next, where: where && newCondition, totals: totals?.map(({ from: _, ...total }) => total), pick, on_missing })}
+          onChange={(next) => next && next !== from && set(at, { from: next, where: where && newCondition, totals: totals?.map((total) => put(total, ['from'], undefined)), pick, on_missing })}
         />
         <KindSelect label="builder.list.pick" group="pick" kinds={['all', 'only', 'first', 'last']} value={pick ?? 'all'} onChange={choose} />
         {pick && <Choice at={[...at, 'on_missing']} label="builder.lookup.missing" group="outcome" values={['reject', 'skip', 'empty']} />}

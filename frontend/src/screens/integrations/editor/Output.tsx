@@ -7,6 +7,7 @@ import { type Key, t } from '../../../text'
 import { Create, typeOf } from './Connection'
 import { useEditing, useError, useSetting } from './context'
 import { AddButton, charsets, Check, Choice, Choices, IconButton, More, Text } from './controls'
+import { put } from './draft'
 import { isMailPerRun, isPerRun, nameFor } from './defaults'
 import { FileLayout } from './Layout'
 import { Template } from './Template'
@@ -28,7 +29,7 @@ export function OutputSettings({ at, output }: { at: Path; output: IntegrationOu
     const name = next === 'bytes' && isCopy ? '{$meta.file}' : output.name.replace(`.${extensionOf(format)}`, `.${extensionOf(next)}`)
     set(at, { name: next === 'bytes' && !isCopy ? nameFor('record', name) : name, format: next, per: next === 'bytes' ? undefined : per, pgp, if_exists })
     if (output.layout || [next, format].some((one) => ['bytes', 'hl7', 'fixed'].includes(one))) for (const setting of ['fields', 'example', 'each', 'unchanged']) set([...at.slice(0, 2), setting], undefined)
-    else set([...at.slice(0, 2), 'fields'], model.targets[Number(at[1])]?.fields?.map(({ cell_format: _, ...field }) => field))
+    else set([...at.slice(0, 2), 'fields'], model.targets[Number(at[1])]?.fields?.map((field) => put(field, ['cell_format'], undefined)))
     if (next === 'bytes' && isCopy) set([...at.slice(0, 2), 'unchanged'], true)
   }
   const lineEnd = <Choice at={[...at, 'line_end']} label="builder.file.lineEnd" group="lineEnd" values={reader === 'spreadsheet' ? ['crlf', 'lf'] : ['lf', 'crlf']} />

@@ -57,7 +57,7 @@ export interface Renaming { line: string; column?: string | undefined; to: strin
 export function renamedPath(path: string, { line, column, to }: Renaming, endsInColumn: boolean): string {
   const parts = path.split('.')
   const names = namesOf(path)
-  if (column !== undefined) return endsInColumn && names.at(-2) === line && names.at(-1) === column ? parts.with(-1, to).join('.') : path
+  if (column !== undefined) return endsInColumn && names.at(-2) === line && names.at(-1) === column ? parts.with(parts.length - 1, to).join('.') : path
   return parts.map((part, i) => (names[i] === line && !(endsInColumn && i === parts.length - 1) ? to + part.slice(line.length) : part)).join('.')
 }
 

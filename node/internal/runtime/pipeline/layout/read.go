@@ -268,7 +268,8 @@ func (p *parser) enclose(n *node, text string) (err error) {
 func (p *parser) closeTo(depth int) error {
 	for len(p.open) > depth {
 		n := &p.open[len(p.open)-1]
-		if p.isFirst && !(p.IsPartial && p.isEnded) {
+		endsSample := p.IsPartial && p.isEnded
+		if p.isFirst && !endsSample {
 			if err := cmp.Or(n.requireComplete(), p.verifyTotals(n)); err != nil {
 				return err
 			}
