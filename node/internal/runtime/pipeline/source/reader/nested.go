@@ -38,10 +38,10 @@ func (in *Input) parentOf(ctx context.Context, index int) (*value.Object, error)
 		_, err = d.Next()
 	}
 	var document any
-	switch err { //nolint:errorlint // a wrapped io.EOF means a truncated file
+	switch err {
 	case nil:
 		err = errors.New("the fields around the records exceed the limit of 4 MiB, so they cannot be used as " + model.ParentField)
-	case io.EOF:
+	case io.EOF: //nolint:errorlint // a wrapped one means a truncated file
 		document, err = parseOutline(options)
 	}
 	if err != nil && s.Parent.All { // the records of a sample matter more
