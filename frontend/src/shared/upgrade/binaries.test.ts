@@ -11,10 +11,11 @@ afterEach(() => {
 test('an upload from the window reports its percentage until it ends', async () => {
   const json = (body: unknown) => new Response(JSON.stringify(body), { headers: { 'Content-Type': 'application/json' } })
   let finish = () => {}
+  const uploaded = new Promise((resolve) => { finish = () => resolve(json({ items: [{ sha256: 'abc' }] })) })
   vi.stubGlobal('fetch', (path: string) => {
     if (path.endsWith('choose-binaries')) return Promise.resolve(json({ items: [{ id: 'f', name: 'signalbox' }] }))
     if (path.endsWith('upload-progress')) return Promise.resolve(json({ sent: 50, size: 200 }))
-    return new Promise((resolve) => { finish = () => resolve(json({ items: [{ sha256: 'abc' }] })) })
+    return uploaded
   })
   const [binary] = await chooseBinaries()
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
