@@ -5,8 +5,7 @@ runs:
                            {"rate": "5", "account": "a", "amount": 0}, {"rate": "7", "account": "b", "amount": 1}]},
        {"id": 2, "lines": [{"rate": "7", "account": "a", "amount": "much"}]},
        {"id": 3, "lines": []}]
-    counts: {written: 2, rejected: 1}
-    rejections: [{line: 3, reason: not a number}]
+    counts: {written: 1, rejected: 2}
+    rejections: [{line: 3, reason: not a number}, {line: 4, reason: has no value in any of the fields}]
     requests:
       - 'POST /taxes {"taxes":[{"rate":19,"net":5,"n":1,"accounts":[{"name":"a","most":5}]},{"rate":7,"net":1.3,"n":3,"accounts":[{"name":"b","most":1},{"name":"a","most":0.2}]}]}'
-      - 'POST /taxes {"taxes":[]}'
