@@ -1,12 +1,13 @@
 import { QueryClient, QueryClientProvider } from '@tanstack/react-query'
 import { renderToStaticMarkup } from 'react-dom/server'
-import { expect, it, vi } from 'vitest'
+import { expect, it, onTestFinished, vi } from 'vitest'
 import type { Cluster } from '../../api/types'
+import * as time from '../../shared/ui/time'
 import Integrations from './Integrations'
 
-vi.mock('../../shared/ui/time', () => ({ Ago: (): string => 'never' }))
-
 it('shows an unknown status instead of the previous one after a request has failed', async () => {
+  const ago = vi.spyOn(time, 'Ago').mockReturnValue(<>never</>)
+  onTestFinished(() => ago.mockRestore())
   const queries = new QueryClient()
   const queryKey = ['c', 'site', 'integrations']
   const render = (): string => renderToStaticMarkup(<QueryClientProvider client={queries}><Integrations cluster={{ id: 'site' } as Cluster} /></QueryClientProvider>)

@@ -1,14 +1,16 @@
 import { afterEach, expect, test, vi } from 'vitest'
+import * as files from '../../api/files'
+import type { ShellInfo } from '../../api/types'
 import { chooseBinaries } from './binaries'
-
-vi.mock('../../api/files', () => ({ shellInfo: () => Promise.resolve({ dialogs: true }) }))
 
 afterEach(() => {
   vi.useRealTimers()
+  vi.restoreAllMocks()
   vi.unstubAllGlobals()
 })
 
 test('an upload from the window reports its percentage until it ends', async () => {
+  vi.spyOn(files, 'shellInfo').mockResolvedValue({ dialogs: true } as ShellInfo)
   const json = (body: unknown) => new Response(JSON.stringify(body), { headers: { 'Content-Type': 'application/json' } })
   let finish = () => {}
   const uploaded = new Promise((resolve) => { finish = () => resolve(json({ items: [{ sha256: 'abc' }] })) })
