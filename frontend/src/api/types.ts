@@ -5914,6 +5914,8 @@ export interface IntegrationLine {
   once?: boolean;
   /** in a workbook */
   bold?: boolean;
+  /** it follows all others, until their number is a multiple of this */
+  pad_to?: number;
   columns?: IntegrationColumn[];
 }
 
@@ -5935,9 +5937,17 @@ export interface IntegrationColumn {
 
 /** LineTotal is a value that is computed when writing, and verified when reading. */
 export interface IntegrationLineTotal {
-  /** count or sum */
+  /** count, sum, or blocks of [Line.PadTo] lines */
   op: string;
   from?: string[];
+  /** a column of those lines that has a code, such as for debit or credit */
+  by?: string;
+  /** the codes that are added; default: all that are not subtracted */
+  include?: string[];
+  /** the codes that are subtracted */
+  subtract?: string[];
+  /** it omits the leading digits that do not fit, as a hash total does */
+  last_digits?: boolean;
 }
 
 /** LineExample has what a sample shows of one [Line]. */
@@ -6634,6 +6644,10 @@ export interface IntegrationDescription {
   warnings?: string[];
   /** of the target's example, for each entry of its layout */
   lines?: IntegrationLineExample[];
+  /** the value of each field of a layout in the target's example */
+  examples?: Record<string, string>;
+  /** the settings of a layout that its example cannot show */
+  questions?: IntegrationProblem[];
 }
 
 /** Operation is an operation that a target can call. */

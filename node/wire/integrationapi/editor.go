@@ -96,7 +96,9 @@ type Description struct {
 	Authentication []string    `json:"authentication,omitempty" jsonschema:"how to configure each security scheme of the document"`
 	Warnings       []string    `json:"warnings,omitempty"`
 
-	Lines []model.LineExample `json:"lines,omitempty" jsonschema:"of the target's example, for each entry of its layout"`
+	Lines     []model.LineExample `json:"lines,omitempty" jsonschema:"of the target's example, for each entry of its layout"`
+	Examples  map[string]string   `json:"examples,omitempty" jsonschema:"the value of each field of a layout in the target's example"`
+	Questions []model.Problem     `json:"questions,omitempty" jsonschema:"the settings of a layout that its example cannot show"`
 }
 
 // Operation is an operation that a target can call.

@@ -62,7 +62,7 @@ func (e Editor) analyze(ctx context.Context, in integrationapi.AnalyzeRequest, o
 		out.Questions = append(out.Questions, model.Problem{At: "source.layout", Code: "fixed_columns", Message: message})
 		return nil
 	}
-	out.Questions = append(out.Questions, impliedPlaces(*source, out.Lines)...)
+	out.Questions = append(out.Questions, impliedPlaces("source.layout", source.Format, source.Layout, out.Lines)...)
 	if err := judgePasted(*source, s); err != nil {
 		return err
 	}

@@ -115,17 +115,17 @@ func followLayout(source *model.Source, found []model.SourceField) {
 	}
 }
 
-// impliedPlaces warns of the amounts whose decimal places a sample cannot show.
-func impliedPlaces(source model.Source, examples []model.LineExample) (open []model.Problem) {
-	for i, k := range layout.New(source.Layout).Kinds[:len(examples)] {
+// impliedPlaces asks for the decimal places of the amounts in a layout at a location, which a sample cannot show.
+func impliedPlaces(at, format string, lines []model.Line, examples []model.LineExample) (open []model.Problem) {
+	for i, k := range layout.New(lines).Kinds[:len(examples)] {
 		for j, c := range k.Columns {
-			isAmount := source.Format == "fixed" && c.Total == nil && (c.IsSummed() || c.Sign != "")
+			isAmount := format == "fixed" && c.Total == nil && (c.IsSummed() || c.Sign != "")
 			if !isAmount || c.Decimals != nil || j < len(examples[i].Cells) && strings.ContainsAny(examples[i].Cells[j], ".,") {
 				continue
 			}
 			name := k.Name + "." + c.Name
 			open = append(open, model.Problem{
-				At: fmt.Sprintf("source.layout.%d.columns.%d.decimals", i, j), Code: "implied_places", Args: map[string]string{"name": name},
+				At: fmt.Sprintf("%s.%d.columns.%d.decimals", at, i, j), Code: "implied_places", Args: map[string]string{"name": name},
 				Message: "the sample does not show how many decimal places " + name + " has; enter them, or 0",
 			})
 		}

@@ -2,6 +2,7 @@ package editor
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -44,6 +45,11 @@ func (d *describer) lineFields(t *model.Target, out *model.Output, source []mode
 	switch {
 	case len(out.Layout) > 0:
 		out.Layout = example.WithColumns(out.Layout, true)
+		example.FindSums(out.Layout, func(name string) bool {
+			return slices.ContainsFunc(t.Fields, func(f model.Field) bool {
+				return isMapped(f) && strings.HasSuffix("."+strings.ReplaceAll(f.To, "[]", ""), "."+name)
+			})
+		})
 	case strings.TrimSpace(t.Example) != "":
 		out.Layout, out.Delimiter = example.Layout(true), example.Delimiter
 		if strings.Contains(t.Example, "\r\n") {
@@ -55,6 +61,7 @@ func (d *describer) lineFields(t *model.Target, out *model.Output, source []mode
 	}
 	d.out.Lines = layoutText(out.Format, out.Delimiter, t.Example).Examples(out.Layout)
 	lines := layout.New(out.Layout)
+	d.explainExample(t, lines)
 	placeFields(lines, t.Fields)
 	fields, frame := columnFields(lines, d.out.Lines, derived)
 	chosen := slices.Clone(t.Fields)
@@ -68,6 +75,26 @@ func (d *describer) lineFields(t *model.Target, out *model.Output, source []mode
 			f.Value = nil
 		}
 		t.Fields[i] = withSourceType(f, source)
+	}
+}
+
+// explainExample lists the values that the example has for the columns, and asks what it cannot show.
+func (d *describer) explainExample(t *model.Target, lines *layout.Layout) {
+	if strings.TrimSpace(t.Example) == "" {
+		return
+	}
+	at := fmt.Sprintf("targets.%d.file.layout", *d.in.Target)
+	if t.Mail != nil {
+		at = fmt.Sprintf("targets.%d.mail.attachment.layout", *d.in.Target)
+	}
+	d.out.Questions = impliedPlaces(at, outputOf(t).Format, outputOf(t).Layout, d.out.Lines)
+	d.out.Examples = map[string]string{}
+	for i, k := range lines.Kinds {
+		for j, cell := range d.out.Lines[i].Cells {
+			if c := k.Columns[j]; c.Name != "" && c.ValueOf(cell) != "" {
+				d.out.Examples[append(k.Path(), model.Segment{Name: c.Name}).String()] = c.ValueOf(cell)
+			}
+		}
 	}
 }
 

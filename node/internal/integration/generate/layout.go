@@ -17,6 +17,7 @@ const (
 	maxLineDepth   = 5
 	maxColumnWidth = 32_767
 	maxImplied     = 20
+	maxBlockSize   = 1000
 )
 
 // layoutCheck validates the layout of a source or a file.
@@ -71,8 +72,12 @@ func (c layoutCheck) line(at string, k *layout.Kind, earlier []*layout.Kind) {
 	c.onlyWith(at+".columns", len(k.Columns) > 0 && !c.isText(), "format: fixed, csv")
 	c.onlyWith(at+".bold", k.Bold && c.format != "xlsx", "format: xlsx")
 	c.onlyWith(at+".once", k.Once && k.Depth == 1 && c.format == "xlsx", "under, in a workbook")
+	c.onlyWith(at+".pad_to", k.PadTo != 0 && !c.isText(), "format: fixed, csv")
 	if !c.isText() {
 		return
+	}
+	if c.upTo(at+".pad_to", k.PadTo, maxBlockSize) > 0 && !c.canPad(k) {
+		c.fail(at+".pad_to", "layout_padding")
 	}
 	if k.Starts == "" && len(k.Columns) == 0 {
 		c.fail(at+".columns", "required")
@@ -80,6 +85,11 @@ func (c layoutCheck) line(at string, k *layout.Kind, earlier []*layout.Kind) {
 	if strings.ContainsFunc(k.Starts, func(r rune) bool { return r < ' ' || r > '~' }) && c.format == "fixed" {
 		c.fail(at+".starts", "layout_prefix")
 	}
+}
+
+func (c layoutCheck) canPad(k *layout.Kind) bool {
+	hasValues := slices.ContainsFunc(k.Columns, func(column *layout.Column) bool { return column.Name != "" })
+	return k == c.Kinds[len(c.Kinds)-1] && k.Depth == 1 && !k.Once && !hasValues
 }
 
 // requireDistinct reports a line that no file can have, because an earlier one takes its place.
@@ -121,13 +131,19 @@ func (c layoutCheck) column(at string, k *layout.Kind, i int) {
 	if spec.Total != nil {
 		c.require(at+".name", spec.Name)
 		c.total(at+".total", k, spec.Total, spec.Decimals)
+		c.codes(at+".total", spec.Total)
+		c.onlyWith(at+".total.last_digits", spec.Total.LastDigits && !isFixed, "format: fixed")
 	}
 }
 
 func (c layoutCheck) total(at string, k *layout.Kind, total *model.LineTotal, places *int) {
-	if c.requireChoice(at+".op", total.Op, "count, sum") == "sum" && len(total.From) == 0 {
+	if c.requireChoice(at+".op", total.Op, "count, sum, blocks") == "sum" && len(total.From) == 0 {
 		c.fail(at+".from", "required")
 		return
+	}
+	c.onlyWith(at+".from", total.Op == "blocks" && len(total.From) > 0, "op: count, sum")
+	if total.Op == "blocks" && (c.BlockSize == 0 || k.Depth > 1) {
+		c.fail(at+".op", "layout_blocks")
 	}
 	scope := c.Scope(k, total)
 	for i, from := range total.From {
@@ -144,5 +160,34 @@ func (c layoutCheck) total(at string, k *layout.Kind, total *model.LineTotal, pl
 	}
 	if scope != k && !k.Once {
 		c.fail(at, "layout_total_once")
+	}
+}
+
+// codes validates the column and the codes by which a total selects its lines.
+func (c layoutCheck) codes(at string, total *model.LineTotal) {
+	codes := mapped(slices.Concat(total.Include, total.Subtract), layout.Code)
+	if total.By == "" && len(codes) == 0 {
+		return
+	}
+	if c.require(at+".by", total.By) == "" {
+		return
+	}
+	if len(codes) == 0 {
+		c.fail(at+".include", "required")
+	}
+	if len(total.From) == 0 {
+		c.fail(at+".from", "required")
+	}
+	for i, code := range codes[:min(len(codes), maxFields)] {
+		if slices.Contains(codes[:i], code) {
+			c.fail(at+".include", "duplicate", "name", code)
+		}
+	}
+	c.limit(at+".include", len(codes), maxFields)
+	for _, from := range total.From {
+		source, _ := c.Source(total.Op, from)
+		if source != nil && (source.Column(total.By) == nil || source.Column(total.By).Total != nil) {
+			c.fail(at+".by", "layout_code", "name", source.Name)
+		}
 	}
 }

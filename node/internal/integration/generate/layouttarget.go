@@ -2,6 +2,7 @@ package generate
 
 import (
 	"slices"
+	"strings"
 
 	"signalbox.internal/node/internal/integration/expr"
 	"signalbox.internal/node/internal/integration/model"
@@ -28,6 +29,7 @@ func (g *generator) parseLayout(t *target, at string, out *model.Output, o *outp
 	if out.Format == "xlsx" {
 		o.Columns = g.sharedColumns(out, t.fields)
 	}
+	g.warnOfEmptyColumns(t, lines)
 	all := slices.DeleteFunc(t.fields, func(f field) bool { return !f.isMapped() || len(f.path) < 2 })
 	t.fields = nil
 	for _, f := range all {
@@ -42,9 +44,32 @@ func (g *generator) parseLayout(t *target, at string, out *model.Output, o *outp
 	}
 }
 
+// warnOfEmptyColumns names the columns without a value in the lines that are written.
+func (g *generator) warnOfEmptyColumns(t *target, lines *layout.Layout) {
+	hasValue := func(prefix string, isWhole bool) bool {
+		return slices.ContainsFunc(t.Fields, func(f model.Field) bool {
+			return f.Value != nil && (f.To == prefix || !isWhole && strings.HasPrefix(f.To, prefix+"."))
+		})
+	}
+	var names []string
+	for _, k := range lines.Kinds {
+		if !k.Once && !hasValue(k.Path().String(), false) {
+			continue
+		}
+		for _, c := range k.Columns {
+			if c.Name != "" && c.Total == nil && !hasValue(child(k.Path(), c.Name).String(), true) {
+				names = append(names, k.Name+"."+c.Name)
+			}
+		}
+	}
+	if len(names) > 0 {
+		g.warn(t.at+".fields", "layout_unmapped", "names", strings.Join(names, ", "))
+	}
+}
+
 // checkStreams rejects a top-level line that occurs once between others that repeat.
 func (g *generator) checkStreams(at string, lines *layout.Layout) {
-	repeats := func(k *layout.Kind) bool { return !k.Once }
+	repeats := func(k *layout.Kind) bool { return !k.Once && k.PadTo == 0 }
 	top := lines.File.Children
 	for i, k := range top {
 		if k.Once && slices.ContainsFunc(top[:i], repeats) && slices.ContainsFunc(top[i:], repeats) {

@@ -13,6 +13,7 @@ type Line struct {
 	Under   string   `json:"under,omitempty"`  // the earlier line to which it belongs
 	Once    bool     `json:"once,omitempty"`   // exactly one per file or parent, at its listed place
 	Bold    bool     `json:"bold,omitempty"`   // in a workbook
+	PadTo   int      `json:"pad_to,omitempty"` // it follows all others, until their number is a multiple of this
 	Columns []Column `json:"columns,omitempty"`
 }
 
@@ -32,9 +33,15 @@ type Column struct {
 
 // LineTotal is a value that is computed when writing, and verified when reading.
 type LineTotal struct {
-	Op string `json:"op"` // count or sum
+	Op string `json:"op"` // count, sum, or blocks of [Line.PadTo] lines
 	// From has the lines to count, by default all, or the columns to add as LINE.COLUMN.
 	From []string `json:"from,omitempty"`
+
+	By       string   `json:"by,omitempty"`       // a column of those lines that has a code, such as for debit or credit
+	Include  []string `json:"include,omitempty"`  // the codes that are added; default: all that are not subtracted
+	Subtract []string `json:"subtract,omitempty"` // the codes that are subtracted
+
+	LastDigits bool `json:"last_digits,omitempty"` // it omits the leading digits that do not fit, as a hash total does
 }
 
 // LineExample has what a sample shows of one [Line].

@@ -207,23 +207,37 @@ func (t *Text) Layout(forWriting bool) []model.Line {
 		kinds[i] = l.kind
 	}
 	lines := structureOf([][]string{kinds}, "")
-	nestBatch(lines)
+	if !forWriting { // one batch needs no step that groups the records
+		nestBatch(lines)
+	}
 	nameLines(lines)
 	lines = t.WithColumns(lines, forWriting)
 	t.proposeTotals(lines)
-	if forWriting { // the number of such lines cannot be computed
+	if forWriting {
+		forgetPlaces(lines, nil)
+	}
+	if forWriting && len(padding) > 0 && padding[0].PadTo == 0 {
 		return lines
 	}
 	return append(lines, padding...)
 }
 
 // cutPadding removes the lines of nines with which some banks fill the last block, and returns their kind.
-func (t *Text) cutPadding() (padding []model.Line) {
-	const prefix = "9999999999999999"
-	for last := t.lines[len(t.lines)-1].text; len(t.lines) > 1 && len(last) > len(prefix) && strings.Trim(last, "9") == ""; last = t.lines[len(t.lines)-1].text {
-		t.lines, padding = t.lines[:len(t.lines)-1], []model.Line{{Name: "padding", Starts: prefix, Columns: []model.Column{{Width: len(last) - len(prefix)}}}}
+func (t *Text) cutPadding() []model.Line {
+	const prefix, blockSize = "9999999999999999", 10
+	isPadding := func(l sampleLine) bool { return len(l.text) > len(prefix) && strings.Trim(l.text, "9") == "" }
+	last := t.lines[len(t.lines)-1]
+	if len(t.lines) == 1 || !isPadding(last) {
+		return nil
 	}
-	return padding
+	padding := model.Line{Name: "padding", Starts: prefix, Columns: []model.Column{{Width: len(last.text) - len(prefix), Fill: "9"}}}
+	if len(t.lines)%blockSize == 0 {
+		padding.PadTo = blockSize
+	}
+	for len(t.lines) > 1 && isPadding(t.lines[len(t.lines)-1]) {
+		t.lines = t.lines[:len(t.lines)-1]
+	}
+	return []model.Line{padding}
 }
 
 // structureOf returns the kinds in some sequences, each of which is the content of one parent. Until [nameLines], a line
@@ -312,58 +326,6 @@ func nameLines(lines []model.Line) {
 			l.Under = ""
 		}
 	}
-}
-
-// match returns the lines of each entry of a layout.
-func (t *Text) match(lines []model.Line) [][]sampleLine {
-	found := make([][]sampleLine, len(lines))
-	for _, l := range t.lines {
-		best := -1
-		for i, line := range lines {
-			starts := strings.HasPrefix(l.text, line.Starts)
-			if t.Delimiter != "" {
-				starts = line.Starts == "" || l.cells[0] == line.Starts
-			}
-			isUsedUp := best >= 0 && lines[best].Once && len(found[best]) > 0 && line.Starts == lines[best].Starts
-			if starts && (best < 0 || len(line.Starts) > len(lines[best].Starts) || isUsedUp) {
-				best = i
-			}
-		}
-		if best >= 0 {
-			found[best] = append(found[best], l)
-		}
-	}
-	return found
-}
-
-// Examples returns a few lines for each entry of a layout, and the cells of the first.
-func (t *Text) Examples(lines []model.Line) []model.LineExample {
-	const maxExamples, maxLength = 4, 2000
-	examples := make([]model.LineExample, len(lines))
-	for i, found := range t.match(lines) {
-		examples[i] = model.LineExample{Count: len(found), Texts: []string{}}
-		for _, l := range found[:min(len(found), maxExamples)] {
-			examples[i].Texts = append(examples[i].Texts, strings.ToValidUTF8(l.text[:min(len(l.text), maxLength)], ""))
-		}
-		if len(found) > 0 {
-			examples[i].Cells = t.cut(lines[i], found[0])
-		}
-	}
-	return examples
-}
-
-// cut returns the trimmed text of each column.
-func (t *Text) cut(line model.Line, l sampleLine) []string {
-	cells, rest := make([]string, len(line.Columns)), []rune(l.text[min(len(line.Starts), len(l.text)):])
-	if t.Delimiter != "" {
-		copy(cells, l.cells[min(len(line.Starts), 1):])
-		return cells
-	}
-	for i, c := range line.Columns {
-		width := min(max(c.Width, 0), len(rest))
-		cells[i], rest = strings.TrimSpace(string(rest[:width])), rest[width:]
-	}
-	return cells
 }
 
 // RecordLine proposes the path of the records: the only top-level line that repeats, or else the whole file, so that no

@@ -186,6 +186,10 @@ func (g grid) starts() []int {
 	return starts
 }
 
+func (g grid) isRightAligned(from, to int) bool {
+	return g.classes[from]&space != 0 && g.classes[to-1]&space == 0
+}
+
 func (g grid) columns(forWriting bool) (columns []model.Column) {
 	starts := g.starts()
 	for i, from := range starts[:len(starts)-1] {
@@ -205,6 +209,9 @@ func (g grid) columns(forWriting bool) (columns []model.Column) {
 		}
 		if c.Name == "number" && forWriting {
 			c.Decimals = new(0)
+		}
+		if c.Name == "text" && forWriting && g.isRightAligned(from, to) {
+			c.Align = "right"
 		}
 		columns = append(columns, c)
 	}

@@ -2,6 +2,7 @@ package propose
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -36,8 +37,11 @@ func (t *Text) contents(lines []model.Line, trailer model.Line) (all [][]sampleL
 	if trailer.Under == "" {
 		return [][]sampleLine{t.lines}
 	}
-	parent := lines[slices.IndexFunc(lines, func(l model.Line) bool { return l.Name == trailer.Under })]
-	start := 0
+	at := slices.IndexFunc(lines, func(l model.Line) bool { return l.Name == trailer.Under })
+	if at < 0 {
+		return nil
+	}
+	parent, start := lines[at], 0
 	for i, l := range t.lines {
 		switch l.kind {
 		case parent.Starts:
@@ -66,7 +70,8 @@ func (t *Text) possibleTotals(lines []model.Line, contents [][]sampleLine) (tota
 			if t.count(line.Starts) < 2 { // the sum of one value is any copy of it
 				break
 			}
-			add(model.LineTotal{Op: "sum", From: []string{line.Name + "." + c.Name}}, func(content []sampleLine) string { return t.sum(line, i, content) })
+			total := model.LineTotal{Op: "sum", From: []string{line.Name + "." + c.Name}}
+			add(total, func(content []sampleLine) string { return t.sum(line, i, content) })
 		}
 	}
 	for _, line := range repeating {
@@ -96,26 +101,73 @@ func (t *Text) sum(line model.Line, column int, content []sampleLine) string {
 	return sum.String()
 }
 
-func (t *Text) proposeTotals(lines []model.Line) {
+// eachTrailer visits the lines that can have totals, with their occurrences in the sample.
+func (t *Text) eachTrailer(lines []model.Line, visit func(line *model.Line, found []sampleLine, totals []possibleTotal)) {
 	found := t.match(lines)
 	for i := range lines {
 		line := &lines[i]
 		if !line.Once || !slices.ContainsFunc(lines[:i], func(l model.Line) bool { return !l.Once && l.Under == line.Under }) {
 			continue
 		}
-		contents := t.contents(lines, *line)
-		if len(contents) != len(found[i]) {
-			continue
+		if contents := t.contents(lines, *line); len(contents) > 0 && len(contents) == len(found[i]) {
+			visit(line, found[i], t.possibleTotals(lines, contents))
 		}
-		totals := t.possibleTotals(lines, contents)
+	}
+}
+
+func (t *Text) proposeTotals(lines []model.Line) {
+	t.eachTrailer(lines, func(line *model.Line, found []sampleLine, totals []possibleTotal) {
 		if t.Delimiter == "" {
-			t.splitAtTotals(line, found[i][0], totals)
+			t.splitAtTotals(line, found[0], totals)
 		}
 		for j := range line.Columns {
 			if c := &line.Columns[j]; strings.HasPrefix(c.Name, "number") && c.Sign == "" { // a cut trailer then fails the file
 				c.Decimals = new(0)
 			}
-			t.proposeTotal(line, j, found[i], totals)
+			t.proposeTotal(line, j, found, totals)
+		}
+	})
+}
+
+var proposedName = regexp.MustCompile(`^(number|text|column)\d+$`)
+
+// FindSums proposes the sums that the example of a written file shows once its columns are corrected. It changes only the
+// columns that still have a proposed name and no value. isMapped takes LINE.COLUMN.
+func (t *Text) FindSums(lines []model.Line, isMapped func(name string) bool) {
+	known := summedColumns(lines)
+	t.eachTrailer(lines, func(line *model.Line, found []sampleLine, totals []possibleTotal) {
+		totals = slices.DeleteFunc(totals, func(total possibleTotal) bool { return total.Op != "sum" || len(total.values[0]) < 3 })
+		for j, c := range line.Columns {
+			if c.Total == nil && proposedName.MatchString(c.Name) && !isMapped(line.Name+"."+c.Name) {
+				t.proposeTotal(line, j, found, totals)
+			}
+		}
+	})
+	forgetPlaces(lines, known)
+}
+
+// summedColumns returns those of a layout as LINE.COLUMN.
+func summedColumns(lines []model.Line) (names []string) {
+	for _, line := range lines {
+		for _, c := range line.Columns {
+			if c.Total != nil && c.Total.Op == "sum" {
+				names = append(names, c.Total.From...)
+			}
+		}
+	}
+	return names
+}
+
+// forgetPlaces removes the proposed 0 places from summed columns, except the known ones, so that the user is asked.
+// A whole amount would otherwise be written as cents.
+func forgetPlaces(lines []model.Line, known []string) {
+	summed := summedColumns(lines)
+	for _, line := range lines {
+		for i, c := range line.Columns {
+			name := line.Name + "." + c.Name
+			if slices.Contains(summed, name) && !slices.Contains(known, name) && c.Decimals != nil && *c.Decimals == 0 {
+				line.Columns[i].Decimals = nil
+			}
 		}
 	}
 }

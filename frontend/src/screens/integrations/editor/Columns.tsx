@@ -1,12 +1,12 @@
 // The columns of one line of a layout.
-import { NumberInput, TextInput } from '@mantine/core'
+import { NumberInput, Select, TagsInput, TextInput } from '@mantine/core'
 import { SlidersHorizontal, X } from 'lucide-react'
 import { useState } from 'react'
 import type { Path } from '../../../api/pointer'
-import type { IntegrationColumn, IntegrationLine } from '../../../api/types'
-import { t } from '../../../text'
+import type { IntegrationColumn, IntegrationLine, IntegrationLineTotal } from '../../../api/types'
+import { type Key, t } from '../../../text'
 import { useEditing, useError, useSetting } from './context'
-import { AddButton, Choice, Choices, IconButton, Text } from './controls'
+import { AddButton, Check, Choice, Choices, helpBelow, IconButton, Text } from './controls'
 import { newColumnName, widthOf } from './layouts'
 
 /** Other parts refer to a name, so it changes only once the user has finished typing. */
@@ -55,14 +55,19 @@ export function Columns(props: Props) {
   )
 }
 
+function totalText({ op, from = [], by, include = [], subtract = [] }: IntegrationLineTotal): string {
+  if (op === 'blocks') return t('builder.option.lineTotal.blocks')
+  const text = t(op === 'sum' ? 'builder.layout.sumOf' : 'builder.layout.countOf', { names: from.join(', ') || t('builder.layout.allLines') })
+  return by ? `${text} (${by}: ${[...include, ...subtract.map((code) => `−${code}`)].join(', ')})` : text
+}
+
 function ColumnRow({ at: all, lines, line, cells, isFixed, onRename, index, column, isOpen, onToggle }: Props & { index: number; column: IntegrationColumn; isOpen: boolean; onToggle: () => void }) {
   const { set } = useEditing()
   const at = [...all, index]
   const [widthError, decimalsError] = [useError([...at, 'width']), useError([...at, 'decimals'])]
   const name = column.name ?? t('builder.layout.filler')
   const from = (line.starts ?? '').length + widthOf(line.columns?.slice(0, index) ?? [])
-  const total = column.total && t(column.total.op === 'sum' ? 'builder.layout.sumOf' : 'builder.layout.countOf', { names: column.total.from?.join(', ') || t('builder.layout.allLines') })
-  const notes = [isFixed && `${from + 1}–${from + (column.width ?? 0)}`, cells?.[index], total]
+  const notes = [isFixed && `${from + 1}–${from + (column.width ?? 0)}`, cells?.[index], column.total && totalText(column.total)]
   return (
     <div className="builder-columns" data-fixed={isFixed || undefined} role="group" aria-label={name}>
       <NameInput at={[...at, 'name']} label={t('guide.name')} placeholder={t('builder.layout.filler')} onRename={(next) => onRename(index, next)} />
@@ -87,11 +92,36 @@ function ColumnOptions({ at, lines, column: { total }, isFixed }: { at: Path; li
   }
   return (
     <div className="builder-options builder-grid">
-      <Choice at={[...at, 'total', 'op']} label="builder.layout.total" help={isWritten ? 'builder.layout.total.written' : 'builder.layout.total.read'} group="lineTotal" values={['none', 'count', 'sum']} onChange={chooseTotal} />
-      {total && <Choices at={[...at, 'total', 'from']} label="builder.layout.total.from" placeholder={total.op === 'count' && !total.from?.length ? t('builder.layout.allLines') : undefined} options={sources.map((value) => ({ value, label: value }))} />}
+      <Choice at={[...at, 'total', 'op']} label="builder.layout.total" help={isWritten ? 'builder.layout.total.written' : 'builder.layout.total.read'} group="lineTotal" values={['none', 'count', 'sum', ...(lines.some((line) => line.pad_to) ? ['blocks'] : [])]} onChange={chooseTotal} />
+      {total && total.op !== 'blocks' && <Choices at={[...at, 'total', 'from']} label="builder.layout.total.from" placeholder={total.op === 'count' && !total.from?.length ? t('builder.layout.allLines') : undefined} options={sources.map((value) => ({ value, label: value }))} />}
+      {total && !!total.from?.length && <Codes at={[...at, 'total']} lines={lines} total={total} />}
+      {total?.op === 'sum' && isFixed && <Check at={[...at, 'total', 'last_digits']} label="builder.layout.total.lastDigits" />}
       <Choice at={[...at, 'sign']} label="builder.layout.sign" group="sign" values={['leading', 'trailing']} />
       {isFixed && <Choice at={[...at, 'align']} label="builder.layout.align" group="align" values={['left', 'right']} placeholder={t('builder.layout.byType')} />}
       {isFixed && isWritten && <Text at={[...at, 'fill']} label="builder.layout.fill" help="builder.layout.fill.help" placeholder={t('builder.layout.byType')} />}
     </div>
   )
+}
+
+/** Selects the lines of a total by a code in one of their columns. */
+function Codes({ at, lines, total }: { at: Path; lines: readonly IntegrationLine[]; total: IntegrationLineTotal }) {
+  const { set } = useEditing()
+  const source = lines.find((line) => line.name === total.from?.[0]?.split('.')[0])
+  const names = source?.columns?.flatMap((one) => (one.name && !one.total ? one.name : [])) ?? []
+  const choose = (by: string | null) => set(at, by ? { ...total, by } : { ...total, by: undefined, include: undefined, subtract: undefined })
+  return (
+    <>
+      <Select
+        label={t('builder.layout.total.by')} description={t('builder.layout.total.by.help')} inputWrapperOrder={helpBelow} placeholder={t('builder.layout.allLines')} error={useError([...at, 'by'])}
+        data={names} value={total.by ?? null} onChange={choose}
+      />
+      {total.by && <CodeList at={[...at, 'include']} label="builder.layout.total.include" />}
+      {total.by && <CodeList at={[...at, 'subtract']} label="builder.layout.total.subtract" />}
+    </>
+  )
+}
+
+function CodeList({ at, label }: { at: Path; label: Key }) {
+  const [codes = [], set] = useSetting<string[]>(at)
+  return <TagsInput label={t(label)} splitChars={[',', ';', ' ']} error={useError(at)} value={codes} onChange={(next) => set(next.length > 0 ? next : undefined)} />
 }

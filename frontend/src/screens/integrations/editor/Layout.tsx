@@ -12,7 +12,7 @@ import { t } from '../../../text'
 import { ColumnMarker } from './ColumnMarker'
 import { Columns, NameInput } from './Columns'
 import { isWithin, useEditing, useError, useSetting } from './context'
-import { AddButton, Check, IconButton, More, Text } from './controls'
+import { AddButton, Check, Count, IconButton, More, Text } from './controls'
 import { type Draft, freeName, moved, put } from './draft'
 import { ancestry, hasTotals, isEdi, pathFromRecords, renamedPath, type Renaming, withPrefix, withReferences } from './layouts'
 
@@ -159,6 +159,7 @@ function LineSettings({ at: all, format, lines, index, line, onRename }: LinePro
   const at = [...all, index]
   const isText = format === 'fixed' || format === 'csv'
   const earlier = [...new Set([...lines.slice(0, index).map((one) => one.name), line.under ?? ''])].filter(Boolean)
+  const canPad = isText && index > 0 && index === lines.length - 1 && !line.once && !line.under
   const remove = () => set(all, lines.length > 1 ? lines.toSpliced(index, 1) : undefined)
   return (
     <>
@@ -173,6 +174,7 @@ function LineSettings({ at: all, format, lines, index, line, onRename }: LinePro
         <IconButton icon={X} label={t('builder.removeNamed', { name: line.name })} onClick={remove} />
       </div>
       {(isText || line.once || (format === 'xlsx' && line.under)) && <Check at={[...at, 'once']} label="builder.layout.once" />}
+      {(canPad || !!line.pad_to) && <Count at={[...at, 'pad_to']} label="builder.layout.padTo" help="builder.layout.padTo.help" />}
       {format === 'xlsx' && <Check at={[...at, 'bold']} label="builder.layout.bold" />}
     </>
   )

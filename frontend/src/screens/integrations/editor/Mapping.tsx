@@ -33,6 +33,7 @@ export function Mapping({ index, target }: { index: number; target: IntegrationT
   const [open, setOpen] = useState<number>()
   const at = ['targets', index, 'fields']
   const { fields = [] } = target
+  const { examples = {} } = draft.targets[index]?.description ?? {}
   const move = (from: number, to: number) => {
     set(at, moved(fields, from, to))
     setOpen(to)
@@ -50,10 +51,10 @@ export function Mapping({ index, target }: { index: number; target: IntegrationT
       <div>
         {fields.map((field, i) => (
           <div key={i} className="builder-field" role="group" aria-label={fieldLabel(target, field.to)}>
-            <FieldName at={[...at, i]} name={fieldLabel(target, field.to)} field={field} />
+            <FieldName at={[...at, i]} name={fieldLabel(target, field.to)} field={field} example={examples[field.to]} />
             {!field.value && target.sql?.scope?.[pathLabel(field.to)]
               ? <span className="small quiet">{t('builder.scope.fills')}</span>
-              : <Value at={[...at, i, 'value']} label={t('builder.valueOf', { name: fieldLabel(target, field.to) })} isMapping />}
+              : <Value at={[...at, i, 'value']} label={t('builder.valueOf', { name: fieldLabel(target, field.to) })} isMapping example={examples[field.to]} />}
             <IconButton icon={SlidersHorizontal} label={t('builder.options')} aria-expanded={open === i} onClick={() => setOpen(open === i ? undefined : i)} />
             {open === i && (
               <div className="builder-stack builder-options">
@@ -76,10 +77,10 @@ export function Mapping({ index, target }: { index: number; target: IntegrationT
   )
 }
 
-function FieldName({ at, name, field }: { at: Path; name: string; field: IntegrationField }) {
+function FieldName({ at, name, field, example }: { at: Path; name: string; field: IntegrationField; example: string | undefined }) {
   const error = useError(at)
   const { default: fallback, dictionary } = field.value ?? {}
-  const notes = [field.declared ?? optionText('type', field.type ?? 'text'), field.needed && t('builder.required'), dictionary?.name, fallback && `${t('builder.default')}: ${fallback}`]
+  const notes = [field.declared ?? optionText('type', field.type ?? 'text'), field.needed && t('builder.required'), dictionary?.name, fallback && `${t('builder.default')}: ${fallback}`, example && t('builder.layout.suchAs', { value: example })]
   return (
     <div className="builder-wrap">
       <strong>{name}</strong>

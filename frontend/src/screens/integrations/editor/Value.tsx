@@ -32,10 +32,12 @@ interface Props {
   isMapping?: boolean
   /** An empty value starts as a constant. */
   isConstant?: boolean
+  /** What the target's example has here. It is offered as a constant. */
+  example?: string | undefined
 }
 
 /** The options that are not fields start with a dot, which no path does. */
-export function Value({ at, label, isMapping = false, isConstant = false }: Props) {
+export function Value({ at, label, isMapping = false, isConstant = false, example }: Props) {
   const { fields } = useEditing()
   const [value, set] = useSetting<IntegrationValue>(at)
   // The model omits empty texts, so it does not have the kind until the user has typed.
@@ -47,6 +49,7 @@ export function Value({ at, label, isMapping = false, isConstant = false }: Prop
     const next = kinds.find((one) => `.${one}` === option)
     setChosen(next)
     if (option === null || option === '.') set(undefined)
+    else if (option === '.example') set({ constant: example ?? '' })
     else if (!next) set({ ...(value?.from && value), from: option })
     else if (next === 'null') set({ null: true })
     else if (next === 'each') set(kind === 'each' ? value : listAsText(listsOf(fields)[0] ?? '', fields))
@@ -54,11 +57,12 @@ export function Value({ at, label, isMapping = false, isConstant = false }: Prop
   }
   const offered = kinds.filter((one) => one !== 'each' || kind === 'each' || listsOf(fields).length > 0)
   const others = [...(isMapping && value ? [{ value: '.', label: t('builder.unmapped') }] : []), ...offered.map((one) => ({ value: `.${one}`, label: optionText('value', one) }))]
+  const asInExample = example ? [{ value: '.example', label: t('builder.layout.asInExample', { value: example }) }] : []
   return (
     <div className="builder-stack builder-value" data-kind={kind}>
       <Select
         {...(isMapping ? { 'aria-label': label } : { label })} placeholder={t(isMapping ? 'builder.unmapped' : 'builder.choose')} {...useFieldPicker()} error={!kind && error}
-        data={[...others, { group: t('builder.fields'), items: pathOptions([...fields.map((one) => one.path), value?.from]) }]}
+        data={[...asInExample, ...others, { group: t('builder.fields'), items: pathOptions([...fields.map((one) => one.path), value?.from]) }]}
         value={kind ? `.${kind}` : value?.from ?? null} onChange={choose}
       />
       {kind === 'constant' && <Text at={[...at, 'constant']} label="builder.constant" placeholder={isConstant ? undefined : t('builder.constant.examples')} />}

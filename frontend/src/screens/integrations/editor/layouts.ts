@@ -1,5 +1,5 @@
 // Changes of a layout. Each retains the references between its lines.
-import type { IntegrationColumn, IntegrationLine, IntegrationTarget } from '../../../api/types'
+import type { IntegrationColumn, IntegrationLine, IntegrationLineTotal, IntegrationTarget } from '../../../api/types'
 import { freeName } from './draft'
 
 export const isEdi = (format: string | undefined): boolean => format === 'edifact' || format === 'x12'
@@ -61,12 +61,18 @@ export function renamedPath(path: string, { line, column, to }: Renaming, endsIn
   return parts.map((part, i) => (names[i] === line && !(endsInColumn && i === parts.length - 1) ? to + part.slice(line.length) : part)).join('.')
 }
 
+function renamedTotal(total: IntegrationLineTotal, renaming: Renaming): IntegrationLineTotal {
+  const { from = [], by } = total
+  const renamesCode = !!by && by === renaming.column && from.some((one) => namesOf(one)[0] === renaming.line)
+  return { ...total, from: from.map((one) => renamedPath(one, renaming, total.op === 'sum')), ...(renamesCode && { by: renaming.to }) }
+}
+
 /** Applies a renaming to the references of a layout. */
 export const withReferences = (lines: readonly IntegrationLine[], renaming: Renaming): IntegrationLine[] => lines.map((line) => ({
   ...line,
   ...(line.under && { under: renamedPath(line.under, renaming, false) }),
   ...(line.columns && {
-    columns: line.columns.map(({ total, ...column }) => ({ ...column, ...(total && { total: { ...total, from: total.from?.map((one) => renamedPath(one, renaming, total.op === 'sum')) ?? [] } }) })),
+    columns: line.columns.map(({ total, ...column }) => ({ ...column, ...(total && { total: renamedTotal(total, renaming) }) })),
   }),
 }))
 

@@ -8,7 +8,7 @@ import { receiverProblems } from './Hl7Receiver'
 import { withheldAt } from './stored'
 
 /** The server's problems, and those of new HTTP connections, which are not part of the model. */
-export function problemsOfDraft({ preview, analysis, model, definitions, restored }: Draft): IntegrationProblem[] {
+export function problemsOfDraft({ preview, analysis, model, definitions, restored, targets }: Draft): IntegrationProblem[] {
   const connections = model.targets.flatMap(({ connection }, i) => {
     const spec = definitions.find((one) => one.name === connection && typeOf(one) === 'http')?.spec as { url?: string; allow?: string[] } | undefined
     if (!spec) return []
@@ -19,5 +19,5 @@ export function problemsOfDraft({ preview, analysis, model, definitions, restore
     return error ? problem('allow', error) : []
   })
   const missing = (restored ? withheldAt({ ...model, sample: '' }) : []).map((at) => ({ at, code: '', message: t('drafts.withheld') }))
-  return [...missing, ...preview?.problems ?? [], ...analysis?.questions ?? [], ...connections, ...receiverProblems({ model, definitions })]
+  return [...missing, ...preview?.problems ?? [], ...analysis?.questions ?? [], ...targets.flatMap((part) => part.description?.questions ?? []), ...connections, ...receiverProblems({ model, definitions })]
 }

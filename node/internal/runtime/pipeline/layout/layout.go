@@ -14,6 +14,8 @@ import (
 type Layout struct {
 	File  *Kind   // it has no line of its own
 	Kinds []*Kind // as listed
+	// BlockSize is the number of lines to whose multiple a file is padded, or 0.
+	BlockSize int
 }
 
 // Kind is one kind of line.
@@ -44,10 +46,8 @@ type Column struct {
 	field  int // its index among the named ones
 	summed []slot
 	total  *slot
+	isCode bool // a total depends on it
 }
-
-// slot is one total of each occurrence of a line, or of the file.
-type slot struct{ depth, index int }
 
 // New returns the tree of some lines. It ignores a reference that leads nowhere, which the compiler reports.
 func New(lines []model.Line) *Layout {
@@ -60,6 +60,7 @@ func New(lines []model.Line) *Layout {
 		k.Depth, k.place = k.Parent.Depth+1, len(k.Parent.Children)
 		k.Parent.Children, l.Kinds = append(k.Parent.Children, k), append(l.Kinds, k)
 		k.addColumns()
+		l.BlockSize = max(l.BlockSize, line.PadTo)
 	}
 	for _, k := range append(slices.Clip(l.Kinds), l.File) {
 		k.setShape()
@@ -165,11 +166,11 @@ func (l *Layout) Scope(k *Kind, total *model.LineTotal) *Kind {
 // linkTotal makes the sources of a total add to it. A sum without places of its own has those of its first source.
 func (l *Layout) linkTotal(k *Kind, c *Column) {
 	scope := l.Scope(k, c.Total)
-	c.total = &slot{scope.Depth, scope.slots}
+	c.total = &slot{depth: scope.Depth, index: scope.slots}
 	scope.slots++
 	for _, other := range l.Kinds {
 		if other.IsWithin(scope) && c.Total.Op != "sum" && (len(c.Total.From) == 0 || slices.Contains(c.Total.From, other.Name)) {
-			other.counted = append(other.counted, *c.total)
+			other.counted = append(other.counted, c.slotFor(other))
 		}
 	}
 	for _, from := range c.Total.From {
@@ -177,11 +178,20 @@ func (l *Layout) linkTotal(k *Kind, c *Column) {
 		if column == nil || !source.IsWithin(scope) {
 			continue
 		}
-		column.summed = append(column.summed, *c.total)
+		column.summed = append(column.summed, c.slotFor(source))
 		if c.Decimals == nil && column.Decimals != nil {
 			c.Decimals, c.places, c.IsNumber = column.Decimals, column.places, true
 		}
 	}
+}
+
+// slotFor returns the total of a column as a kind of line adds to it.
+func (c *Column) slotFor(source *Kind) slot {
+	s, code := *c.total, source.Column(c.Total.By)
+	if code != nil {
+		code.isCode, s.codes = true, newCodes(slices.Index(source.Columns, code), c.Total)
+	}
+	return s
 }
 
 // IsSummed reports whether a total adds the column.

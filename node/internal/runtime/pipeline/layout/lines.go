@@ -21,7 +21,7 @@ type lineSource interface {
 	// starts reports whether that line has the prefix of a kind.
 	starts(k *Kind) bool
 	// cut returns a trimmed text for each column. The next call overwrites them. isWhole means that no end can be missing.
-	// With onlyNumbers, the other texts may be empty.
+	// With onlyNumbers, the texts that no total needs may be empty.
 	cut(k *Kind, onlyNumbers bool) (cells []string, isWhole bool, err error)
 }
 
@@ -93,7 +93,7 @@ func (f *fixedLines) cut(k *Kind, onlyNumbers bool) (_ []string, isWhole bool, e
 			return nil, false, fmt.Errorf("the column %s starts or ends inside a character; check the layout and file.byte_positions", fault.Quote(c.Name))
 		}
 		cell := ""
-		if !onlyNumbers || c.HasNumbers() {
+		if !onlyNumbers || c.HasNumbers() || c.isCode {
 			cell = strings.TrimSpace(text[from:to])
 		}
 		if length < c.from+c.Width && cell != "" && c.isCutAt(length) {

@@ -59,6 +59,15 @@ func (c *Column) readNumber(text string, mark byte) (number string, ok bool) {
 	return whole, true
 }
 
+// ValueOf returns the value that a trimmed text of the column stands for, or "" if it is invalid.
+func (c *Column) ValueOf(text string) string {
+	if !c.IsNumber || text == "" {
+		return text
+	}
+	number, _ := c.readNumber(text, '.')
+	return number
+}
+
 func signOf(isNegative bool) string {
 	if isNegative {
 		return "-"
@@ -77,6 +86,17 @@ func (c *Column) impliedDigits(unsigned string) (digits string, ok bool) {
 		return "0", true
 	}
 	return digits, true
+}
+
+// lastDigits removes the leading digits that do not fit from a number in plain notation.
+func (c *Column) lastDigits(number string) string {
+	unsigned, isNegative := strings.CutPrefix(number, "-")
+	room := c.Width - c.places
+	if isNegative || c.Sign == "trailing" {
+		room--
+	}
+	whole, _, _ := strings.Cut(unsigned, ".")
+	return signOf(isNegative) + "0" + unsigned[max(len(whole)-max(room, 0), 0):]
 }
 
 // isPlain reports whether a text is a number without a sign in plain notation.

@@ -242,7 +242,7 @@ func (p *parser) enter(k *Kind, text string, cells []string) error {
 		p.texts = append(p.texts, text)
 	}
 	if p.isFirst {
-		p.tally.enter(k)
+		p.tally.enter(k, cells)
 	}
 	if err := p.readColumns(n, cells, isInRecord); err != nil || p.isFirst || !p.encloses(k) {
 		return err

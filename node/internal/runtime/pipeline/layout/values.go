@@ -38,7 +38,7 @@ func (p *parser) readColumns(n *node, cells []string, isInRecord bool) error {
 			p.current.Err = lineError{p.number, c.notNumber(text)}
 		}
 		if isTallied {
-			if err := p.count(n, c, number); err != nil {
+			if err := p.count(n, c, number, cells); err != nil {
 				return err
 			}
 		}
@@ -81,7 +81,7 @@ func (p *parser) numberOf(c *Column, text string) (string, bool) {
 	return value.AsString(number), err == nil
 }
 
-func (p *parser) count(n *node, c *Column, number string) error {
+func (p *parser) count(n *node, c *Column, number string, cells []string) error {
 	if number == "" {
 		number = "0"
 	}
@@ -89,18 +89,20 @@ func (p *parser) count(n *node, c *Column, number string) error {
 		scope := &p.open[c.total.depth]
 		scope.claims = append(scope.claims, claim{c, n.kind, p.number, number})
 	}
-	return p.tally.add(c, number)
+	return p.tally.add(c, number, cells)
 }
+
+var totalNames = map[string]string{"count": "count of the lines", "sum": "sum of the lines", "blocks": "number of blocks"}
 
 func (p *parser) verifyTotals(n *node) error {
 	for _, c := range n.claims {
-		actual, err := p.tally.total(c.column)
+		actual, err := p.totalOf(c.column, p.tally)
 		if err != nil {
 			return err
 		}
 		if stated, err := decimal.Parse(c.number); err != nil || stated.Cmp(actual) != 0 {
-			const format = "%s.%s is %s, but the %s of the lines is %s, so the file is incomplete or altered; ask its sender for a new one"
-			return lineError{c.line, fmt.Errorf(format, c.kind.Name, c.column.Name, c.number, c.column.Total.Op, actual)}
+			const format = "%s.%s is %s, but the %s is %s, so the file is incomplete or altered; ask its sender for a new one"
+			return lineError{c.line, fmt.Errorf(format, c.kind.Name, c.column.Name, c.number, totalNames[c.column.Total.Op], actual)}
 		}
 	}
 	return nil

@@ -19,6 +19,13 @@ var (
 	tooPrecise = reject.Reason{
 		Code: "column_too_precise", Text: "{field}: {value} has more than the column's {limit} decimal places; check its implied decimals with the receiver before you round",
 	}
+	totalTooWide = reject.Reason{
+		Code: "total_too_wide",
+		Text: "{field}: the total {value} needs {length} positions, but its column has {limit}; write fewer records per file, or set last_digits if it is a hash total",
+	}
+	unlisted = reject.Reason{
+		Code: "total_code_unlisted", Text: "{field}: no sum of {name} includes the code {value}; correct it, or add it to the totals that it belongs to",
+	}
 	notNumber = reject.Reason{Code: "column_not_number", Text: "{field}: {value} is not a number, but its column has decimal places, a sign or a total"}
 	hasBreak  = reject.Reason{
 		Code: "column_control_character", Text: "{field}: {value} has a line break or another control character, which would shift the columns; replace it with a function",
@@ -76,6 +83,7 @@ type Writer struct {
 	isNumber map[*Column]bool
 	tally    tally
 	rows     []Row
+	count    int // of the lines so far
 }
 
 // NewWriter starts a file.
@@ -86,7 +94,7 @@ func (l *Layout) NewWriter(w Writing) *Writer {
 			writer.isNumber[c] = c.HasNumbers() || slices.Contains(w.Numbers, k.Name+"."+c.Name)
 		}
 	}
-	writer.tally.enter(l.File)
+	writer.tally.enter(l.File, nil)
 	return writer
 }
 
@@ -120,28 +128,49 @@ func (w *Writer) Ends(frame any) (head, tail []Row, err error) {
 	if end < 0 {
 		end = len(w.rows)
 	}
+	for last := w.Kinds[len(w.Kinds)-1]; last.PadTo > 0 && w.count%last.PadTo != 0; {
+		if err := w.addLine(last, nil); err != nil {
+			return nil, nil, err
+		}
+	}
 	return w.rows[:end], w.rows[end:], w.setTotals(w.File, 0)
 }
 
 func (w *Writer) addLines(k *Kind, parent *value.Object) error {
 	for _, line := range k.linesIn(parent) {
-		row, first := Row{Kind: k, Fields: value.AsObject(line)}, len(w.rows)
-		w.tally.enter(k)
-		if err := w.setCells(&row); err != nil {
-			return err
-		}
-		w.rows = append(w.rows, row)
-		for _, child := range k.Children {
-			if err := w.addLines(child, row.Fields); err != nil {
-				return err
-			}
-		}
-		if err := w.setTotals(k, first); err != nil {
+		if err := w.addLine(k, value.AsObject(line)); err != nil {
 			return err
 		}
 	}
 	return nil
 }
+
+func (w *Writer) addLine(k *Kind, fields *value.Object) error {
+	row, first := Row{Kind: k, Fields: fields}, len(w.rows)
+	if err := w.setCells(&row); err != nil {
+		return err
+	}
+	if err := w.addToTotals(row); err != nil {
+		return err
+	}
+	w.rows = append(w.rows, row)
+	for _, child := range k.Children {
+		if err := w.addLines(child, fields); err != nil {
+			return err
+		}
+	}
+	return w.setTotals(k, first)
+}
+
+func (r Row) textOf(c *Column) string {
+	if v := r.Fields.Get(c.Name); c.Name != "" && !value.IsMissing(v) {
+		return value.String(v)
+	}
+	return ""
+}
+
+// columnCells omits the prefix.
+func (r Row) columnCells() []string { return r.Cells[len(r.Cells)-len(r.Kind.Columns):] }
 
 func (w *Writer) setCells(row *Row) error {
 	row.Cells = make([]string, 0, len(row.Kind.Columns)+1)
@@ -149,15 +178,29 @@ func (w *Writer) setCells(row *Row) error {
 		row.Cells = append(row.Cells, row.Kind.Starts)
 	}
 	for _, c := range row.Kind.Columns {
-		text := ""
-		if v := row.Fields.Get(c.Name); c.Name != "" && !value.IsMissing(v) {
-			text = value.String(v)
-		}
-		cell, err := w.cell(row.Kind, c, text)
+		cell, err := w.cell(row.Kind, c, row.textOf(c))
 		if err != nil {
 			return err
 		}
 		row.Cells = append(row.Cells, cell)
+	}
+	return nil
+}
+
+func (w *Writer) addToTotals(row Row) error {
+	w.count++
+	w.tally.enter(row.Kind, row.columnCells())
+	for _, c := range row.Kind.Columns {
+		if !c.IsSummed() || row.textOf(c) == "" {
+			continue
+		}
+		number := strings.Replace(row.textOf(c), ",", ".", 1)
+		if at := c.unlistedCode(row.columnCells()); at >= 0 && strings.Trim(number, "-0.") != "" {
+			return unlisted.New("field", row.Kind.Name+"."+row.Kind.Columns[at].Name, "value", reject.Excerpt(row.columnCells()[at]), "name", c.Name)
+		}
+		if err := w.tally.add(c, number, row.columnCells()); err != nil {
+			return err
+		}
 	}
 	return nil
 }
@@ -168,12 +211,12 @@ func (w *Writer) setTotals(scope *Kind, first int) error {
 		return nil
 	}
 	for _, row := range w.rows[first:] {
-		cells := row.Cells[len(row.Cells)-len(row.Kind.Columns):]
+		cells := row.columnCells()
 		for i, c := range row.Kind.Columns {
 			if c.total == nil || c.total.depth != scope.Depth {
 				continue
 			}
-			total, err := w.tally.total(c)
+			total, err := w.totalOf(c, w.tally)
 			if err != nil {
 				return err
 			}
@@ -189,7 +232,7 @@ func (w *Writer) setTotals(scope *Kind, first int) error {
 	return nil
 }
 
-// cell returns the text of a value in its column, and adds it to the totals.
+// cell returns the text of a value in its column.
 func (w *Writer) cell(k *Kind, c *Column, text string) (_ string, err error) {
 	cite := func(reason reject.Reason, params ...any) error {
 		return reason.New(append(params, "field", k.Name+"."+c.Name, "value", reject.Excerpt(text))...)
@@ -212,6 +255,9 @@ func (w *Writer) cell(k *Kind, c *Column, text string) (_ string, err error) {
 	case w.OnlyASCII:
 		return "", cite(needsCharset)
 	}
+	if length > c.Width && c.total != nil {
+		return "", cite(totalTooWide, "length", length, "limit", c.Width)
+	}
 	if length > c.Width {
 		return "", cite(tooWide, "length", length, "limit", c.Width)
 	}
@@ -232,13 +278,10 @@ func (w *Writer) number(c *Column, text string, cite func(reject.Reason, ...any)
 		}
 	}
 	before = signOf(isNegative)
-	if c.IsSummed() {
-		err = w.tally.add(c, before+plain)
-	}
 	if c.Sign == "trailing" {
 		before, after = "", cmp.Or(before, "+")
 	}
-	return before, digits, after, err
+	return before, digits, after, nil
 }
 
 // pad fills a column. Zeros follow a sign, and any other fill precedes it. An empty number has only a fill that is set.
