@@ -6585,6 +6585,8 @@ export interface IntegrationAnalyzeRequest {
   records?: string;
   /** replace source.layout with a proposal */
   layout?: boolean;
+  /** for EDI, insert list steps for the sample's qualifiers before the existing steps; set it only while no field is mapped manually */
+  steps?: boolean;
 }
 
 /** Analysis is the result of an [AnalyzeRequest]. */

@@ -93,6 +93,9 @@ func (e Editor) analyze(ctx context.Context, in integrationapi.AnalyzeRequest, o
 	sampled := slices.Clone(found.Fields)
 	source.Fields = mergeSourceFields(source.Fields, found.Fields, out.Removed)
 	followLayout(source, sampled)
+	if in.Steps {
+		propose.QualifierSteps(&out.Model, records)
+	}
 	if out.Renamed != nil {
 		addUnrepaired(out)
 	}

@@ -46,7 +46,7 @@ func indexOf(fields []model.Field, to string) int {
 
 // available returns the fields before a step, or before the targets.
 func (d *describer) available(step int) []model.SourceField {
-	return propose.WithTerms(d.out.Model.Source.Format, generate.Stages(d.out.Model)[step].Fields)
+	return propose.WithTerms(d.out.Model, generate.Stages(d.out.Model)[step].Fields)
 }
 
 func (d *describer) target(ctx context.Context, t *model.Target) error {

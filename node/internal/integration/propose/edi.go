@@ -136,26 +136,6 @@ func (l leaf) ediType(format string) string {
 	return "datetime"
 }
 
-// WithTerms returns the fields of an EDI source with their usual names.
-func WithTerms(format string, fields []model.SourceField) []model.SourceField {
-	fields = slices.Clone(fields)
-	for i, f := range fields {
-		if path := pathOf(f.Path); lastName(path) >= 0 {
-			fields[i].Term = Terms[format][path[lastName(path)].Name]
-		}
-	}
-	return fields
-}
-
-// withTerm returns the path of a field as if it had its usual name.
-func withTerm(f model.SourceField) model.Path {
-	path := pathOf(f.Path)
-	if f.Term != "" {
-		path[lastName(path)].Name = f.Term
-	}
-	return path
-}
-
 // LineLoop returns the list that has the lines of an EDI document, or "".
 func LineLoop(source []model.SourceField) string {
 	for _, list := range listsIn(source) {

@@ -8,9 +8,9 @@ var Terms = map[string]map[string]string{
 	edi.EDIFACT: {
 		"UNB": "interchange", "UNB-2.1": "sender", "UNB-3.1": "recipient", "UNB-5.1": "interchange_number", "UNH-1.1": "message_number",
 		"UNH-2.1": "message_type", "UNH-2.3": "version", "BGM-1.1": "document_type", "BGM-2.1": "document_number", "BGM-3.1": "purpose",
-		"DTM": "dates", "DTM-1.1": "date_type", "DTM-1.2": "date", "DTM-1.3": "date_format", "DTM-1.1=2": "requested_delivery",
+		"DTM": "dates", "DTM-1.1": "date_type", "DTM-1.2": "date", "DTM-1.3": "date_format", "DTM-1.1=2": "delivery_date",
 		"DTM-1.1=4": "order_date", "DTM-1.1=11": "dispatch_date", "DTM-1.1=13": "due_date", "DTM-1.1=17": "estimated_delivery",
-		"DTM-1.1=35": "delivery_date", "DTM-1.1=63": "latest_delivery", "DTM-1.1=64": "earliest_delivery", "DTM-1.1=137": "document_date",
+		"DTM-1.1=35": "actual_delivery", "DTM-1.1=63": "latest_delivery", "DTM-1.1=64": "earliest_delivery", "DTM-1.1=137": "document_date",
 		"DTM-1.1=171": "reference_date", "DTM-1.1=361": "best_before", "FTX": "notes", "FTX-4.1": "note", "RFF": "references",
 		"RFF-1.1": "reference_type", "RFF-1.2": "reference", "RFF-1.1=ON": "order_number", "RFF-1.1=DQ": "delivery_note", "RFF-1.1=CT": "contract",
 		"RFF-1.1=VA": "vat_number", "NAD": "parties", "NAD-1.1": "role", "NAD-2.1": "party_id", "NAD-3.1": "address", "NAD-4.1": "name",
@@ -20,11 +20,15 @@ var Terms = map[string]map[string]string{
 		"LOC-2.1": "location", "ALC": "allowances", "CPS": "packing", "PAC": "packing", "PAC-1.1": "packages", "GIN-2.1": "package_id",
 		"LIN": "lines", "LIN-1.1": "line_number", "LIN-3.1": "item_number", "LIN-3.2": "item_number_type", "PIA-2.1": "other_item_number",
 		"IMD-3.4": "description", "QTY": "quantities", "QTY-1.1": "quantity_type", "QTY-1.2": "quantity", "QTY-1.3": "unit",
-		"QTY-1.1=12": "dispatched", "QTY-1.1=21": "ordered", "QTY-1.1=47": "invoiced", "PRI": "prices", "PRI-1.1": "price_type", "PRI-1.2": "price",
+		"QTY-1.1=12": "dispatched_quantity", "QTY-1.1=21": "ordered_quantity", "QTY-1.1=47": "invoiced_quantity",
+		"QTY-1.1=46": "delivered_quantity", "QTY-1.1=52": "quantity_per_pack", "QTY-1.1=59": "consumer_units", "QTY-1.1=192": "free_quantity",
+		"PRI": "prices", "PRI-1.1": "price_type", "PRI-1.2": "price",
 		"PRI-1.5": "price_basis", "PRI-1.1=AAA": "net_price", "PRI-1.1=AAB": "gross_price", "MOA": "amounts", "MOA-1.1": "amount_type",
 		"MOA-1.2": "amount", "MOA-1.1=77": "total", "MOA-1.1=86": "total", "MOA-1.1=79": "lines_total", "MOA-1.1=124": "tax_amount",
 		"MOA-1.1=125": "taxable_amount", "MOA-1.1=203": "line_amount", "TAX": "taxes", "TAX-5.4": "tax_rate", "PCD-1.2": "percentage",
-		"MEA-3.2": "measurement", "UNS": "summary", "CNT-1.2": "control_total",
+		"MEA-3.2": "measurement", "UNS": "summary", "CNT-1.2": "control_total", "IMD-3.5": "description_2", "NAD-4.2": "name_2",
+		"NAD-1.1=SF": "ship_from", "NAD-1.1=CA": "carrier", "NAD-1.1=PE": "payee", "DTM-1.1=3": "invoice_date", "MOA-1.1=176": "tax_amount",
+		"RFF-1.1=VN": "supplier_order_number", "RFF-1.1=AAK": "dispatch_advice", "RFF-1.1=IV": "invoice_number", "RFF-1.1=CR": "customer_reference",
 	},
 	edi.X12: {
 		"ISA": "interchange", "ISA-6.1": "sender", "ISA-8.1": "recipient", "ISA-13.1": "interchange_number", "GS-8.1": "version",
@@ -32,7 +36,7 @@ var Terms = map[string]map[string]string{
 		"BAK-3.1": "order_number", "BAK-4.1": "order_date", "BIG-1.1": "document_date", "BIG-2.1": "document_number", "BIG-3.1": "order_date",
 		"BIG-4.1": "order_number", "BSN-1.1": "purpose", "BSN-2.1": "document_number", "BSN-3.1": "document_date", "CUR-2.1": "currency",
 		"REF": "references", "REF-1.1": "reference_type", "REF-2.1": "reference", "DTM": "dates", "DTM-1.1": "date_type", "DTM-2.1": "date",
-		"DTM-1.1=002": "requested_delivery", "DTM-1.1=011": "dispatch_date", "DTM-1.1=017": "estimated_delivery", "ITD": "payment_terms",
+		"DTM-1.1=002": "delivery_date", "DTM-1.1=011": "dispatch_date", "DTM-1.1=017": "estimated_delivery", "ITD": "payment_terms",
 		"TD5": "transport", "TD1-2.1": "packages", "MSG-1.1": "note", "PER-2.1": "contact", "PER-4.1": "contact_details", "N1": "parties",
 		"N1-1.1": "role", "N1-2.1": "name", "N1-4.1": "party_id", "N1-1.1=BY": "buyer", "N1-1.1=SE": "supplier", "N1-1.1=VN": "supplier",
 		"N1-1.1=ST": "ship_to", "N1-1.1=BT": "bill_to", "N3-1.1": "street", "N4-1.1": "city", "N4-2.1": "region", "N4-3.1": "postal_code",
@@ -43,6 +47,10 @@ var Terms = map[string]map[string]string{
 		"HL-1.1": "level_number", "HL-2.1": "parent_level", "HL-3.1": "level_type", "HL-3.1=S": "shipment", "HL-3.1=O": "order",
 		"HL-3.1=P": "package", "HL-3.1=I": "item", "PRF-1.1": "order_number", "MAN-2.1": "package_id", "LIN-2.1": "item_number_type",
 		"LIN-3.1": "item_number", "SN1-2.1": "quantity", "SN1-3.1": "unit", "TDS-1.1": "total_in_cents", "CTT": "summary", "CTT-1.1": "line_count",
+		"PO1-5.1": "price_basis_code", "IT1-5.1": "price_basis_code", "N1-1.1=SU": "supplier", "N1-1.1=SF": "ship_from", "N1-1.1=CA": "carrier",
+		"N1-1.1=PE": "payee", "DTM-1.1=001": "cancel_after", "DTM-1.1=010": "requested_dispatch", "REF-1.1=DP": "department",
+		"REF-1.1=IA": "supplier_number", "REF-1.1=VN": "supplier_order_number", "REF-1.1=CO": "customer_order_number",
+		"REF-1.1=CR": "customer_reference", "REF-1.1=BM": "bill_of_lading", "REF-1.1=CN": "carrier_reference",
 	},
 }
 
@@ -57,3 +65,13 @@ var (
 
 // syntaxTerms only say how to read a message, so new targets omit them.
 var syntaxTerms = []string{"message_type", "version", "date_format"}
+
+// The terms of a segment that a step has picked.
+var (
+	// qualifiedTerms are the values that a qualifier describes, so the name of the step suffices.
+	qualifiedTerms = []string{"date", "reference", "quantity", "price", "amount"}
+	// unpickedTerms are omitted from new targets: the qualifier, and what a party can have several of in the next message.
+	unpickedTerms = []string{
+		"role", "date_type", "reference_type", "quantity_type", "price_type", "amount_type", "contact", "contact_details", "location",
+	}
+)

@@ -69,7 +69,7 @@ func candidatesOf(source []model.SourceField, each model.Path) map[string][]cand
 		case isAround(path) && slices.ContainsFunc(namesOf(path), isEnvelope):
 			continue
 		}
-		for _, ending := range appendNew(endings(path), endings(withTerm(f))...) {
+		for _, ending := range appendNew(endings(path), slices.Concat(endings(withTerm(f)), endings(pathOf(f.Term)))...) {
 			index[ending] = append(index[ending], c)
 		}
 	}
@@ -134,13 +134,13 @@ func Key(fields []model.Field, unique [][]string) []string {
 func FromSource(source []model.SourceField, each string, nested bool) []model.Field {
 	var fields []model.Field
 	used, list := map[string]bool{}, pathOf(each)
-	hasTerms := slices.ContainsFunc(source, func(f model.SourceField) bool { return f.Term == "quantity" }) // it is an order or the like
+	hasTerms := hasQuantity(source)
 	for _, f := range source {
 		path := pathOf(f.Path)
 		if isMetadata(f.Path) || len(fields) == maxTargetFields || !nested && !isSingle(path, list) {
 			continue
 		}
-		isCode := hasTerms && (f.Term == "" && path[lastName(path)].Name[0] != '$' || slices.Contains(syntaxTerms, f.Term))
+		isCode := hasTerms && (f.Term == "" && path[lastName(path)].Name[0] != '$' || isOmittedTerm(f))
 		if isCode || hasPrefix(list, groupRows) && isInRows(f.Path, source) {
 			continue
 		}
@@ -163,6 +163,7 @@ func FromSource(source []model.SourceField, each string, nested bool) []model.Fi
 		used[strings.ToLower(to.String())] = true
 		fields = append(fields, model.Field{
 			To: to.String(), Value: &model.Value{From: f.Path}, Type: cmp.Or(f.Type, "text"), Guessed: f.Type == "integer" || f.Type == "decimal",
+			Required: isIndispensable(f),
 		})
 	}
 	return fields
