@@ -20,7 +20,7 @@ export interface Part {
   /** Its settings, and the parts before it, when it was last described. */
   settings?: string
   upstream?: string
-  /** The mapping as it was proposed. Until the user changes it, it follows the sample. */
+  /** The step or the mapping as it was proposed. Until the user changes it, it follows the sample. */
   proposed?: string | undefined
   /** The list, mode and key as they were proposed. */
   choices?: string | undefined

@@ -108,3 +108,25 @@ it('proposes the key of the step changed, but not again after the user has remov
   await sync('test', proposing)
   expect(key()).toEqual([])
 })
+
+it('replaces the steps that a sample proposed, and retains a changed one with its part', async () => {
+  const proposing = (...names: string[]) => <T>(action: string, body: object): Promise<T> => {
+    const { model: sent, steps: isWanted } = body as { model: IntegrationModel; steps?: boolean }
+    if (action !== 'analyze') return server(action, body)
+    const inserted = isWanted ? names.map((name) => ({ name, list: { from: 'NAD[]' } })) : []
+    return Promise.resolve({ model: { ...sent, source: model.source, steps: [...inserted, ...sent.steps ?? []] }, added: [] } as T)
+  }
+  const upload = async (...names: string[]) => {
+    editDraft('test', (draft) => ({ ...draft, sample: { content: 'YQ==' }, newSample: true }))
+    await sync('test', proposing(...names))
+    return getDraft('test')?.model.steps?.map((step) => step.name)
+  }
+  setDraft('test', newDraft(model, []))
+  expect(await upload('buyer', 'supplier')).toEqual(['buyer', 'supplier'])
+  const changed = getDraft('test')?.steps[1]?.id
+  set(['steps', 1, 'list', 'pick'], 'first')
+  expect(await upload('ship_to', 'bill_to')).toEqual(['ship_to', 'bill_to', 'supplier'])
+  expect(getDraft('test')?.steps.map((part) => part.id === changed)).toEqual([false, false, true])
+  set(['targets', 0, 'fields', 0, 'to'], 'mapped')
+  expect(await upload('payee')).toEqual(['ship_to', 'bill_to', 'supplier'])
+})

@@ -5,7 +5,7 @@ import * as api from '../../../api/operations'
 import type { Options } from '../../../api/request'
 import type { IntegrationAnalysis, IntegrationAnalyzeRequest, IntegrationDescribeRequest, IntegrationDescription, IntegrationModel, IntegrationPreview, IntegrationPreviewRequest, IntegrationSample, IntegrationTarget } from '../../../api/types'
 import { withDefaults } from './defaults'
-import { type Draft, getDraft, type Part, put, setDraft } from './draft'
+import { type Draft, getDraft, newPart, type Part, put, setDraft } from './draft'
 import { isDownload } from './files'
 import { renamedAfterGroup } from './firstValue'
 import { hasOnlyParameters } from './replies'
@@ -86,6 +86,20 @@ async function selectRecords(request: Request, draft: Draft): Promise<Draft> {
   return { ...draft, model, targets, records: undefined }
 }
 
+/** Removes what the previous sample proposed: the source's fields, and the steps that the user has not changed. */
+function withoutProposals(draft: Draft): Draft {
+  const isRetained = (_: unknown, i: number) => draft.steps[i]?.proposed !== signature(draft.model.steps?.[i])
+  const model = put(put(draft.model, ['source', 'fields'], undefined), ['steps'], draft.model.steps?.filter(isRetained))
+  return { ...draft, model, steps: draft.steps.filter(isRetained) }
+}
+
+/** Adds a part for each step that the server has inserted before the existing ones. */
+function withProposedSteps(draft: Draft): Draft {
+  const steps = draft.model.steps ?? []
+  const inserted = steps.slice(0, steps.length - draft.steps.length).map((step) => ({ ...newPart(), proposed: signature(step) }))
+  return { ...draft, steps: [...inserted, ...draft.steps] }
+}
+
 async function analyze(request: Request, draft: Draft): Promise<Draft> {
   const { model, newSample, newLayout, analysis: previous } = draft
   // The records of a download depend on how it is read.
@@ -93,15 +107,17 @@ async function analyze(request: Request, draft: Draft): Promise<Draft> {
   const sample = readsAgain ? draft.sample : sampleOf(draft)
   if (!sample || hasOnlyParameters(sample) || (!newSample && !newLayout && draft.reading === readingOf(model))) return draft
   // Until the user has mapped something, a new sample replaces the previous one instead of being compared with it.
-  const startsOver = newSample && !draft.opened && model.targets.every((target, i) => isProposed(target, draft.targets[i]))
-  const body = { model: startsOver ? put(model, ['source', 'fields'], undefined) : model, sample, detect: newSample, layout: newLayout }
+  const isUnmapped = !draft.opened && model.targets.every((target, i) => isProposed(target, draft.targets[i]))
+  const startsOver = isUnmapped && (!!newSample || !model.source.fields?.length)
+  const sent = startsOver ? withoutProposals(draft) : draft
+  const body = { model: sent.model, sample, detect: newSample, layout: newLayout, steps: startsOver }
   const found = await request('analyze', body).catch((error: unknown): IntegrationAnalysis => {
     const { status, detail } = problemOf(error)
     if (status < 400 || status >= 500) throw error
-    return { model, error: detail ?? '', questions: [], lists: [], added: [], removed: [] }
+    return { model: sent.model, error: detail ?? '', questions: [], lists: [], added: [], removed: [] }
   })
   const retained = !newSample && previous && { lists: found.lines ? found.lists : previous.lists, ...(found.added.length === 0 && { added: previous.added, removed: previous.removed, renamed: previous.renamed ?? {} }) }
-  return { ...draft, model: found.model, analysis: { ...found, ...retained }, newSample: false, newLayout: false, reading: readingOf(found.model), origin: readsAgain ? originOf(found.model) : draft.origin }
+  return { ...withProposedSteps({ ...sent, model: found.model }), analysis: { ...found, ...retained }, newSample: false, newLayout: false, reading: readingOf(found.model), origin: readsAgain ? originOf(found.model) : draft.origin }
 }
 
 async function describeLookup(request: Request, draft: Draft, step: number): Promise<Draft> {
@@ -179,19 +195,24 @@ async function preview(request: Request, draft: Draft): Promise<Draft> {
   return { ...draft, preview: await request('preview', { model: draft.model, sample: draft.analysis?.error ? undefined : sampleForSteps(draft) }), synced: draft.version }
 }
 
+type Stage = (request: Request, draft: Draft) => Promise<Draft>
+
+/** Reads the parts only after the analysis, which can add steps. */
+function* stagesOf(current: () => Draft): Generator<Stage> {
+  yield* [rename, selectRecords, analyze]
+  const { steps, targets } = current()
+  yield* steps.map((_, i): Stage => (send, draft) => describeLookup(send, draft, i))
+  yield* targets.map((_, i): Stage => (send, draft) => describeTarget(send, draft, i))
+  yield* steps.map((_, i): Stage => (send, draft) => describeChanged(send, draft, i))
+  yield (send, draft) => preview(send, withDefaults(draft))
+}
+
 /** Stores the result of each request, and stops at the user's next change. */
 export async function sync(id: string, request: Request): Promise<void> {
   const start = getDraft(id)
   if (!start || start.synced === start.version) return
-  const stages = [
-    rename, selectRecords, analyze,
-    ...start.steps.map((_, i) => (send: Request, draft: Draft) => describeLookup(send, draft, i)),
-    ...start.targets.map((_, i) => (send: Request, draft: Draft) => describeTarget(send, draft, i)),
-    ...start.steps.map((_, i) => (send: Request, draft: Draft) => describeChanged(send, draft, i)),
-    (send: Request, draft: Draft) => preview(send, withDefaults(draft)),
-  ]
   let draft = start
-  for (const stage of stages) {
+  for (const stage of stagesOf(() => draft)) {
     const before = draft
     draft = await stage(request, before).catch((failure: unknown) => ({ ...before, failure }))
     const now = getDraft(id)
