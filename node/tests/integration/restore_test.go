@@ -66,7 +66,10 @@ func TestBackupHasTheDatabasesOfAllNodes(t *testing.T) {
 
 	s.must(third.Stop())
 	kittest.WantText(t, kittest.Must(backUp())(t).OmittedDatabases, "node third")
-	kittest.WantText(t, kittest.Must(s.API.Call(t.Context(), statusapi.GetStatus, wire.None{}))(t).LastBackup.OmittedDatabases, "node third")
+	s.becomes("the status names the omitted node", true, func() (any, error) { // it has no backup during an election
+		status, err := s.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
+		return status.LastBackup != nil && strings.Contains(status.LastBackup.OmittedDatabases, "node third"), err
+	})
 }
 
 // rotatingProvider records the refresh tokens that it receives, and replaces those that start with "rotating".
