@@ -76,7 +76,9 @@ async function readOrders({ page, step, look, start, upload, part, create, drop,
     await look('builder-edi-table')
     await create('orders')
     drop('orders-in', 'a.edi', order.replaceAll(/.{80}/g, '$&\r\n'))
-    assert.deepEqual(await rows('orders.db', 'SELECT document_number, item_number FROM orders_lines ORDER BY 2', 2), ['PO7|4711', 'PO7|4712'])
+    assert.deepEqual(await rows('orders.db', 'SELECT document_number, buyer_party_id, document_date, item_number, CAST(quantity AS TEXT) FROM orders_lines ORDER BY 4', 2), [
+      'PO7|4000001|2027-03-01|4711|12', 'PO7|4000001|2027-03-01|4712|2.5',
+    ])
   })
 }
 
