@@ -3,7 +3,9 @@ package query
 
 import (
 	"signalbox.internal/node/internal/runtime/pipeline"
+	"signalbox.internal/node/internal/runtime/pipeline/catalog"
 	"signalbox.internal/node/internal/runtime/pipeline/source/notation"
+	"signalbox.internal/node/internal/runtime/pipeline/source/position"
 	"signalbox.internal/node/internal/runtime/pipeline/source/prefetch"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 )
@@ -21,15 +23,50 @@ type Options struct {
 
 // New returns the source that reads the rows of a SQL query.
 func New(options Options) pipeline.Source {
-	read := func(run *pipeline.Run, _ any) (batches pipeline.Batches, err error) {
-		var params *value.Object
-		if options.Params != nil {
-			if params, err = options.Params(run, run.Meta); err != nil {
-				return nil, err
-			}
+	onlyReads := catalog.IsQuery(options.SQL) && !catalog.ChangesRows(options.SQL)
+	read := func(run *pipeline.Run, _ any) (pipeline.Batches, error) {
+		rows := options.rowsAt(run, run.Meta)
+		if tracker := position.Of(run.Call); tracker != nil && onlyReads {
+			rows = options.checkingRestart(run, tracker, rows)
 		}
-		rows := run.Executor(options.Connection).Select(options.SQL, params, pipeline.SelectOptions{Numbers: options.Numbers})
 		return prefetch.Read(run, rows, options.Notations)
 	}
 	return pipeline.Source{Read: read, Query: &pipeline.Statement{Connection: options.Connection, SQL: options.SQL}}
+}
+
+func (o Options) rowsAt(run *pipeline.Run, meta *pipeline.Meta) prefetch.Lists {
+	var params *value.Object
+	var err error
+	if o.Params != nil {
+		params, err = o.Params(run, meta)
+	}
+	if err != nil {
+		return func(yield func([]any, error) bool) { yield(nil, err) }
+	}
+	return run.Executor(o.Connection).Select(o.SQL, params, pipeline.SelectOptions{Numbers: o.Numbers})
+}
+
+// checkingRestart has the tracker look for lower IDs if there are no rows.
+func (o Options) checkingRestart(run *pipeline.Run, tracker *position.Tracker, rows prefetch.Lists) prefetch.Lists {
+	firstRows := func(meta *pipeline.Meta) ([]any, error) {
+		for list, err := range o.rowsAt(run, meta) {
+			return list, err
+		}
+		return nil, nil
+	}
+	return func(yield func([]any, error) bool) {
+		isEmpty := true
+		for list, err := range rows {
+			isEmpty = false
+			if !yield(list, err) {
+				return
+			}
+		}
+		if !isEmpty {
+			return
+		}
+		if err := tracker.CheckRestart(firstRows); err != nil {
+			yield(nil, err)
+		}
+	}
 }
