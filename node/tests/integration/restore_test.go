@@ -66,7 +66,7 @@ func TestBackupHasTheDatabasesOfAllNodes(t *testing.T) {
 
 	s.must(third.Stop())
 	kittest.WantText(t, kittest.Must(backUp())(t).OmittedDatabases, "node third")
-	s.becomes("the status names the omitted node", true, func() (any, error) { // it has no backup during an election
+	s.becomes("the status names the omitted node", "true", func() (any, error) { // it has no backup during an election
 		status, err := s.API.Call(t.Context(), statusapi.GetStatus, wire.None{})
 		return status.LastBackup != nil && strings.Contains(status.LastBackup.OmittedDatabases, "node third"), err
 	})
