@@ -3,85 +3,16 @@ package editor
 import (
 	"encoding/json"
 	"fmt"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"signalbox.internal/build/testkit"
-	"signalbox.internal/node/internal/integration/effective"
-	"signalbox.internal/node/internal/integration/generate"
 	"signalbox.internal/node/internal/integration/model"
-	"signalbox.internal/node/internal/payload/fileops"
-	"signalbox.internal/node/internal/runtime/deploy"
-	"signalbox.internal/node/internal/runtime/engine/quickjs"
-	"signalbox.internal/node/internal/runtime/rehearse"
-	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
-	"signalbox.internal/odb/sqldb"
 )
 
-// ediDraft is the gallery's start for EDI, in an editor with a real engine.
-type ediDraft struct {
-	integrationapi.Starter
-	t      *testing.T
-	editor Editor
-}
-
-func check(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
-func newEDIDraft(t *testing.T, sample string) *ediDraft {
-	t.Helper()
-	store, err := sqldb.Open(t.Context(), sqldb.Config{DSN: "sqlite:" + filepath.Join(t.TempDir(), "odb.sqlite")})
-	check(t, err)
-	t.Cleanup(func() { _ = store.Close() })
-	engine, err := quickjs.New(quickjs.Config{Models: generate.Load, LoadTimeout: testkit.Patience, StuckAfter: testkit.Patience, MemoryPerVM: 32 << 20})
-	check(t, err)
-	t.Cleanup(func() { engine.Close() })
-	_, manager, err := deploy.New(deploy.Config{Store: store, Engines: deploy.Engines{"typescript": engine}, Registry: service.NewRegistry(), Generate: effective.Code})
-	check(t, err)
-	t.Cleanup(func() { manager.Close() })
-	snapshot, err := store.Load(t.Context())
-	check(t, err)
-	runner := rehearse.New(rehearse.Config{Services: manager, Timeout: testkit.Patience, Local: fileops.Operations(t.TempDir())})
-	items := Gallery("orders", "UTC", "").Items
-	d := &ediDraft{t: t, editor: Editor{Snapshot: snapshot, Trials: runner}}
-	d.Starter = items[slices.IndexFunc(items, func(s integrationapi.Starter) bool { return s.ID == "edi-to-tables" })]
-	d.upload(sample)
-	return d
-}
-
-// upload proposes the fields, the steps and the columns, as the app does until the user maps a field.
-func (d *ediDraft) upload(sample string) {
-	d.t.Helper()
-	d.Model.Source.Fields = nil
-	in := integrationapi.AnalyzeRequest{Model: d.Model, Sample: integrationapi.Sample{Name: "a.edi", Content: []byte(sample)}, Detect: true, Steps: true}
-	analysis, err := d.editor.Analyze(d.t.Context(), in)
-	check(d.t, err)
-	d.expect("error of the analysis", analysis.Error, "")
-	d.Model = analysis.Model
-	for i := range d.Model.Targets {
-		d.Model.Targets[i].Fields = nil
-		out, err := d.editor.Describe(d.t.Context(), integrationapi.DescribeRequest{Model: d.Model, Target: &i, Definitions: d.Definitions})
-		check(d.t, err)
-		d.Model = out.Model
-	}
-}
-
-func (d *ediDraft) expect(what, got, want string) {
-	d.t.Helper()
-	if got != want {
-		d.t.Errorf("%s:\n got %s\nwant %s", what, got, want)
-	}
-}
-
 // steps lists each step with its qualifier, and with ! if it is required.
-func (d *ediDraft) steps() string {
+func (d *draft) steps() string {
 	var texts []string
 	for _, s := range d.Model.Steps {
 		texts = append(texts, s.Name+"="+s.List.From+s.List.Where.Value+map[string]string{"": "!"}[s.List.OnMissing])
@@ -90,7 +21,7 @@ func (d *ediDraft) steps() string {
 }
 
 // preview returns why a message is rejected, or else a line for each row. It omits the key, and what lines repeat of the header.
-func (d *ediDraft) preview(message string) (result string) {
+func (d *draft) preview(message string) (result string) {
 	d.t.Helper()
 	out := d.editor.Preview(d.t.Context(), integrationapi.PreviewRequest{Model: d.Model, Sample: &integrationapi.Sample{Content: []byte(message)}})
 	if out.Data == nil || len(out.Problems) > 0 {
@@ -134,7 +65,7 @@ const ordersSample = "DTM+137:20270301:102'DTM+2:20270308:102'RFF+CT:K1'NAD+BY+4
 	"LIN+1++4711:EN'IMD+F++:::Bolt'QTY+21:12:PCE'DTM+2:20270309:102'MOA+203:30'PRI+AAA:2.5'UNS+S'MOA+86:30'"
 
 func TestOrdersByQualifier(t *testing.T) {
-	d := newEDIDraft(t, edifact("ORDERS", ordersSample))
+	d := newDraft(t, "edi-to-tables", edifact("ORDERS", ordersSample))
 	d.expect("steps", d.steps(), "vat_number=NAD[].RFF[]VA document_date=DTM[]137 delivery_date=DTM[]2 contract=RFF[]CT buyer=NAD[]BY "+
 		"supplier=NAD[]SU ship_to=NAD[]DP quantity=LIN[].QTY[]21! line_delivery_date=LIN[].DTM[]2 line_amount=LIN[].MOA[]203 "+
 		"net_price=LIN[].PRI[]AAA! total=UNS.MOA[]86")
@@ -156,19 +87,35 @@ line_number:2 item_number:2 item_number_type:EN description:null description_2:n
 }
 
 func TestSingleDateHasItsQualifier(t *testing.T) {
-	d := newEDIDraft(t, edifact("ORDERS", "DTM+137:20270301:102'LIN+1++1:EN'QTY+21:12'UNS+S'"))
+	d := newDraft(t, "edi-to-tables", edifact("ORDERS", "DTM+137:20270301:102'LIN+1++1:EN'QTY+21:12'UNS+S'"))
 	d.expect("other date", d.preview(edifact("ORDERS", "DTM+2:20270408:102'LIN+1++2:EN'QTY+21:3'UNS+S'")), `
 document_type:220 document_date:null
-line_number:1 item_number:2 item_number_type:EN quantity:3`)
+line_number:1 item_number:2 item_number_type:EN quantity:3 quantity_unit:null line_delivery_date:null`)
+}
+
+func TestLineHasWhatTheSampleLacks(t *testing.T) {
+	d := newDraft(t, "edi-to-tables", edifact("ORDERS", "DTM+2:20270301:102'LIN+1++1:EN'QTY+21:12'UNS+S'"))
+	d.expect("own date and unit", d.preview(edifact("ORDERS", "DTM+2:20270401:102'LIN+1++2:EN'QTY+21:3:KGM'DTM+2:20270408:102'UNS+S'")), `
+document_type:220 delivery_date:2027-04-01
+line_number:1 item_number:2 item_number_type:EN quantity:3 quantity_unit:KGM line_delivery_date:2027-04-08`)
+	d.expect("no item", d.preview(edifact("ORDERS", "LIN+1'PIA+5+2:SA'QTY+21:3'UNS+S'")), "item_number: a value is required")
+}
+
+func TestReferencesOfALevel(t *testing.T) {
+	sample := strings.NewReplacer("ST*850", "ST*856", "BEG*00*SA*A7**20270301", "BSN*00*A7*20270301").
+		Replace(x12Order("HL*1**S~REF*BM*B9~HL*2*1*I~LIN*1*VP*4711~SN1*1*24*EA~CTT*2~"))
+	if got := newDraft(t, "edi-to-tables", sample).preview(sample); !strings.Contains(got, "line_bill_of_lading:B9") {
+		t.Errorf("got %s, want the bill of lading", got)
+	}
 }
 
 func TestX12ByQualifier(t *testing.T) {
-	d := newEDIDraft(t, x12Order("REF*DP*12~DTM*002*20270308~N1*BY*Shop*92*B1~N1*ST*Store*92*S1~N4*Austin~PO1*1*12*EA*2.5**VP*4711~CTT*1~"))
-	d.expect("steps", d.steps(), "department=REF[]DP delivery_date=DTM[]002 buyer=N1[]BY ship_to=N1[]ST")
+	d := newDraft(t, "edi-to-tables", x12Order("REF*DP*12~DTM*002*20270308~N1*BY*Shop*92*B1~N1*ST*Store*92*S1~N4*Austin~PO1*1*12*EA*2.5**VP*4711~CTT*1~"))
+	d.expect("steps", d.steps(), "department=REF[]DP delivery_date=DTM[]002 buyer=N1[]BY ship_to=N1[]ST line_delivery_date=PO1[].DTM[]002")
 	later := "REF*IA*5~REF*DP*034~DTM*010*20270402~DTM*002*20270408~N1*BT*Office~N1*ST*Depot*92*S2~N4*Reno~PO1*1*200*EA*4.5*HP*VP*1~CTT*1~"
 	d.expect("later message", d.preview(x12Order(later)), `
 purpose:00 order_date:2027-03-01 line_count:1 department:034 delivery_date:2027-04-08 buyer_name:null buyer_party_id:null buyer_city:null ship_to_name:Depot ship_to_party_id:S2 ship_to_city:Reno
-line_number:1 quantity:200 unit:EA price:4.5 price_basis_code:HP item_number_type:VP item_number:1`)
+line_number:1 quantity:200 unit:EA price:4.5 price_basis_code:HP item_number_type:VP item_number:1 line_delivery_date:null`)
 	d.expect("no price", d.preview(x12Order("PO1*1*200*EA***VP*1~CTT*1~")), "price: a value is required")
 }
 
@@ -180,9 +127,9 @@ func TestStepsOfOtherSamples(t *testing.T) {
 				"net_price=LIN[].PRI[]AAA! line_tax_amount=LIN[].TAX.MOA[]124 total=UNS.MOA[]77 tax_amount=UNS.TAX.MOA[]124",
 		},
 		{"DESADV", "DTM+11:20270301:102'CPS+1'LIN+1'QTY+12:4'RFF+ON:1'", "dispatch_date=DTM[]11 quantity=CPS[].LIN[].QTY[]12! line_order_number=CPS[].LIN[].RFF[]ON"},
-		{"ORDERS", "RFF+CT:1'RFF+CT:2'DTM+999:20270301:102'LIN+1'QTY+113:4'PRI+AAA:2'LIN+2'QTY+113:1'UNS+S'", "quantity=LIN[].QTY[]113! net_price=LIN[].PRI[]AAA"},
+		{"ORDERS", "RFF+CT:1'RFF+CT:2'DTM+999:20270301:102'LIN+1'QTY+113:4'PRI+AAA:2'LIN+2'QTY+113:1'UNS+S'", "quantity=LIN[].QTY[]113! net_price=LIN[].PRI[]AAA line_delivery_date=LIN[].DTM[]2"},
 	} {
-		d := newEDIDraft(t, edifact(c.messageType, c.body))
+		d := newDraft(t, "edi-to-tables", edifact(c.messageType, c.body))
 		d.expect(c.messageType, d.steps(), c.want)
 		if got := d.preview(edifact(c.messageType, c.body)); !strings.Contains(got, " quantity:4") {
 			t.Errorf("%s: got %s, want the quantity 4", c.messageType, got)
@@ -192,8 +139,8 @@ func TestStepsOfOtherSamples(t *testing.T) {
 
 func TestNewSampleRetainsSteps(t *testing.T) {
 	const line = "LIN+1'QTY+21:1'UNS+S'"
-	d := newEDIDraft(t, edifact("ORDERS", "NAD+BY+1'NAD+SU+2'"+line))
+	d := newDraft(t, "edi-to-tables", edifact("ORDERS", "NAD+BY+1'NAD+SU+2'"+line))
 	d.Model.Steps[0].Name, d.Model.Steps[1].List.Where.Value, d.Model.Steps[2].List.OnMissing = "customer", "SE", "empty"
 	d.upload(edifact("ORDERS", "NAD+BY+1'NAD+SU+2'NAD+DP+3'"+line))
-	d.expect("steps", d.steps(), "ship_to=NAD[]DP customer=NAD[]BY supplier=NAD[]SE quantity=LIN[].QTY[]21")
+	d.expect("steps", d.steps(), "ship_to=NAD[]DP customer=NAD[]BY supplier=NAD[]SE quantity=LIN[].QTY[]21 line_delivery_date=LIN[].DTM[]2")
 }

@@ -30,7 +30,7 @@ func hasQuantity(fields []model.SourceField) bool {
 
 // isIndispensable reports whether a line is of no use without a field.
 func isIndispensable(f model.SourceField) bool {
-	return !f.Optional && (f.Term == "quantity" || f.Term == "price")
+	return !f.Optional && slices.Contains([]string{"item_number", "quantity", "price"}, f.Term)
 }
 
 // pickedAt returns the index of the step that picked the segment of a path, or -1.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/library/edi"
 )
 
 // Segments such as NAD and DTM get their meaning from a qualifier, their first value. This file proposes a list step
@@ -19,7 +20,7 @@ var (
 	// companions has the value that completes another one, or changes its meaning, but that many samples lack.
 	companions = map[string]model.SourceField{
 		"PRI-1.2": {Path: "PRI-1.5", Type: "decimal"}, "IMD-3.4": {Path: "IMD-3.5", Type: "text"}, "NAD-4.1": {Path: "NAD-4.2", Type: "text"},
-		"PO1-4.1": {Path: "PO1-5.1", Type: "text"}, "IT1-4.1": {Path: "IT1-5.1", Type: "text"},
+		"QTY-1.2": {Path: "QTY-1.3", Type: "text"}, "PO1-4.1": {Path: "PO1-5.1", Type: "text"}, "IT1-4.1": {Path: "IT1-5.1", Type: "text"},
 	}
 )
 
@@ -32,7 +33,7 @@ func QualifierSteps(m *model.Model, records []json.RawMessage) {
 		return
 	}
 	repeatQualified(m)
-	m.Source.Fields = withCompanions(m.Source.Fields)
+	m.Source.Fields = withLineDates(withCompanions(m.Source.Fields), m.Source)
 	var messages []any
 	for _, record := range records {
 		if message, err := parseJSON(record); err == nil {
@@ -84,6 +85,22 @@ func withCompanions(fields []model.SourceField) (all []model.SourceField) {
 	return all
 }
 
+// deliveryCodes has the qualifier of the delivery date for each type of order. A line's own overrides that of the header.
+var deliveryCodes = map[string]string{"ORDERS": "2", "850": "002"}
+
+// withLineDates declares the dates of an order's lines if its sample has none.
+func withLineDates(fields []model.SourceField, source model.Source) []model.SourceField {
+	dates := LineLoop(fields) + ".DTM[]"
+	if deliveryCodes[source.MessageType] == "" || LineLoop(fields) == "" || slices.Contains(listsIn(fields), dates) {
+		return fields
+	}
+	value := map[string]string{edi.EDIFACT: ".DTM-1.2", edi.X12: ".DTM-2.1"}[source.Format]
+	return append(fields,
+		model.SourceField{Path: dates + "." + qualifierOf("DTM"), Type: "text", Optional: true},
+		model.SourceField{Path: dates + value, Type: "date", Optional: true},
+	)
+}
+
 // qualifiedSegment is a list of segments in the message, in a line or in a party.
 type qualifiedSegment struct {
 	terms  map[string]string
@@ -91,6 +108,7 @@ type qualifiedSegment struct {
 	list   model.Path
 	each   model.Path // the list around it, if any
 	inLine bool
+	usual  []string // the qualifiers that get a step even if the sample lacks them
 }
 
 // qualifiedSegments returns those of the parties first, because a party is picked with the results of earlier steps.
@@ -104,6 +122,9 @@ func qualifiedSegments(source model.Source) []qualifiedSegment {
 			s.each = s.each[:len(s.each)-1]
 		}
 		s.inLine = len(lines) > 0 && slices.Equal(s.each, lines)
+		if code := deliveryCodes[source.MessageType]; code != "" && text == lines.String()+".DTM[]" {
+			s.usual = []string{code}
+		}
 		switch {
 		case !slices.Contains(qualifiedTags, s.tag):
 		case len(s.each) == 0 || s.inLine:
@@ -118,7 +139,7 @@ func qualifiedSegments(source model.Source) []qualifiedSegment {
 // steps returns a step for each known qualifier that identifies one segment. Only the quantity and the price of a line are
 // required, and only if each line of the sample has them.
 func (s qualifiedSegment) steps(messages []any) (steps []model.Step) {
-	var codes []string
+	codes := slices.Clone(s.usual)
 	var byParent [][]string
 	for _, parent := range valuesAt(messages, namesOf(s.each)) {
 		var own []string

@@ -45,7 +45,11 @@ func timestampConverter(o *options, malformed reject.Reason, write func(t timest
 	return converter(o, func(word string, from origin) (converted, error) {
 		t, ok, err := read(word, from)
 		if !ok {
-			return converted{}, cmp.Or(err, because(malformed, "format", valueOr(o.Read, "ISO 8601")))
+			format := valueOr(o.Read, "ISO 8601")
+			if format == "edi" { // users do not choose it by that name
+				format = "yyyyMMdd[HHmm[ss]]"
+			}
+			return converted{}, cmp.Or(err, because(malformed, "format", format))
 		}
 		result, err := write(t)
 		return converted{text: result}, err
