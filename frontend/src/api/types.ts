@@ -5926,7 +5926,7 @@ export interface IntegrationColumn {
   width?: number;
   /** the implied decimal places of a number */
   decimals?: number;
-  /** leading (the default; only a minus is written) or trailing */
+  /** leading (the default; only a minus is written), trailing or none */
   sign?: string;
   /** left or right; default: right for a number */
   align?: string;

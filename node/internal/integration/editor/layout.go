@@ -119,7 +119,7 @@ func followLayout(source *model.Source, found []model.SourceField) {
 func impliedPlaces(at, format string, lines []model.Line, examples []model.LineExample) (open []model.Problem) {
 	for i, k := range layout.New(lines).Kinds[:len(examples)] {
 		for j, c := range k.Columns {
-			isAmount := format == "fixed" && c.Total == nil && (c.IsSummed() || c.Sign != "")
+			isAmount := format == "fixed" && c.Total == nil && c.IsAmount
 			if !isAmount || c.Decimals != nil || j < len(examples[i].Cells) && strings.ContainsAny(examples[i].Cells[j], ".,") {
 				continue
 			}

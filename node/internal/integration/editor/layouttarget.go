@@ -74,6 +74,10 @@ func (d *describer) lineFields(t *model.Target, out *model.Output, source []mode
 		if out.Per != "record" && slices.Contains(frame, f.To) {
 			f.Value = nil
 		}
+		names := strings.Split(strings.ReplaceAll(f.To, "[]", ""), ".")
+		if v := example.KnownValue(names[len(names)-2], names[len(names)-1]); v != nil && isNew {
+			f.Value = v
+		}
 		t.Fields[i] = withSourceType(f, source)
 	}
 }
@@ -89,10 +93,15 @@ func (d *describer) explainExample(t *model.Target, lines *layout.Layout) {
 	}
 	d.out.Questions = impliedPlaces(at, outputOf(t).Format, outputOf(t).Layout, d.out.Lines)
 	d.out.Examples = map[string]string{}
+	writer := lines.NewWriter(layout.Writing{IsFixed: outputOf(t).Format == "fixed"})
 	for i, k := range lines.Kinds {
-		for j, cell := range d.out.Lines[i].Cells {
-			if c := k.Columns[j]; c.Name != "" && c.ValueOf(cell) != "" {
-				d.out.Examples[append(k.Path(), model.Segment{Name: c.Name}).String()] = c.ValueOf(cell)
+		example := d.out.Lines[i]
+		if example.Count == 0 {
+			continue
+		}
+		for j, text := range writer.ValuesOf(k, example.Texts[0], example.Cells) {
+			if name := k.Columns[j].Name; name != "" && text != "" {
+				d.out.Examples[append(k.Path(), model.Segment{Name: name}).String()] = text
 			}
 		}
 	}

@@ -118,7 +118,7 @@ func (c layoutCheck) column(at string, k *layout.Kind, i int) {
 	c.onlyWith(at+".width", spec.Width != 0 && !isFixed, "format: fixed")
 	c.onlyWith(at+".align", c.choice(at+".align", spec.Align, "left, right") != "" && !isFixed, "format: fixed")
 	c.onlyWith(at+".fill", spec.Fill != "" && !isFixed, "format: fixed")
-	c.choice(at+".sign", spec.Sign, "leading, trailing")
+	c.choice(at+".sign", spec.Sign, "leading, trailing, none")
 	if spec.Decimals != nil {
 		c.upTo(at+".decimals", *spec.Decimals, maxImplied)
 	}

@@ -30,6 +30,9 @@ func (g *generator) parseLayout(t *target, at string, out *model.Output, o *outp
 		o.Columns = g.sharedColumns(out, t.fields)
 	}
 	g.warnOfEmptyColumns(t, lines)
+	if out.Format != "xlsx" && writesTotals(t.Target) && transportOf(g.m.Source) == "file" && g.m.ChangedStep() == nil {
+		g.warn(t.at, "layout_repeats")
+	}
 	all := slices.DeleteFunc(t.fields, func(f field) bool { return !f.isMapped() || len(f.path) < 2 })
 	t.fields = nil
 	for _, f := range all {

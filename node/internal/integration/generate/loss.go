@@ -50,7 +50,8 @@ func writesTotals(t model.Target) bool {
 		out = t.Mail.Attachment
 	}
 	isTotal := func(c model.Column) bool { return c.Total != nil }
-	return out != nil && slices.ContainsFunc(out.Layout, func(l model.Line) bool { return slices.ContainsFunc(l.Columns, isTotal) })
+	hasTotals := func(l model.Line) bool { return slices.ContainsFunc(l.Columns, isTotal) }
+	return out != nil && (slices.ContainsFunc(out.Layout, hasTotals) || out.Format == "xlsx" && len(out.Layout) > 1)
 }
 
 func writesPerRun(t model.Target) bool {

@@ -14,6 +14,7 @@ func TestReportFailsOnInvalid(t *testing.T) {
 		"source: {query: {}}, targets: [{file: {format: csv}}], on_invalid: reject": "reject",
 		"source: {query: {}}, targets: [{file: {format: csv, per: record}}]":        "",
 		"targets: [{file: {layout: [{columns: [{total: {op: count}}]}]}}]":          "fail",
+		"targets: [{file: {format: xlsx, layout: [{name: item}, {name: sum}]}}]":    "fail",
 		"source: {format: csv}, targets: [{file: {format: csv}}]":                   "",
 	} {
 		if got := newGenerator(mustParse(t, "{"+text+"}")).onInvalid(); got != want {

@@ -76,6 +76,7 @@ var messages = map[string]string{
 	"layout_blocks":        "requires a top-level line, and a last line with pad_to",
 	"layout_code":          "must be a column of the line {name} that is not a total",
 	"layout_unmapped":      "these columns have no value, and are written empty: {names}; map them, or remove the names of those that are unused",
+	"layout_repeats":       "a file that arrives again, also with lines missing, gives another file with right totals; to write each record once, add the step changed with the record's ID as its key",
 	"edi_tag":              "must be the tag of a segment, such as LIN or N1",
 	"edi_path":             `"{path}" is not a value such as BGM-2.1 or LIN[].QTY-1.2; to select one of several segments by its qualifier, use the step list`,
 	"edi_loop":             "{segment} can only be inside {name} if that starts a loop; add {name} to source.layout",

@@ -23,7 +23,7 @@ type Column struct {
 	Width int    `json:"width,omitempty"` // of fixed-width text
 
 	Decimals *int   `json:"decimals,omitempty"` // the implied decimal places of a number
-	Sign     string `json:"sign,omitempty"`     // leading (the default; only a minus is written) or trailing
+	Sign     string `json:"sign,omitempty"`     // leading (the default; only a minus is written), trailing or none
 
 	Align string `json:"align,omitempty"` // left or right; default: right for a number
 	Fill  string `json:"fill,omitempty"`  // one character; default: 0 before a number, and otherwise a space

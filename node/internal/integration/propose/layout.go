@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/internal/runtime/pipeline/layout"
 )
 
 // This file finds the kinds of line in a sample. Each proposal is one that fails a file if it is wrong.
@@ -181,6 +182,9 @@ func isBuiltLike(line string, others []string) bool {
 // hasKinds reports whether text without a usual delimiter has several kinds of fixed-width line.
 func hasKinds(text string) bool {
 	t := NewText(text[:min(len(text), 64<<10)], "")
+	if t.known() != nil {
+		return true
+	}
 	for _, delimiter := range []string{";", "|", "\t", ","} {
 		isDelimited := func(l sampleLine) bool { return strings.Contains(l.text, delimiter) && !strings.Contains(l.text, "  ") }
 		if 2*count(t.lines, isDelimited) >= len(t.lines) {
@@ -194,6 +198,9 @@ func hasKinds(text string) bool {
 func (t *Text) Layout(forWriting bool) []model.Line {
 	if len(t.lines) == 0 {
 		return nil
+	}
+	if known := t.known(); known != nil {
+		return known.linesFor(t, forWriting)
 	}
 	padding := t.cutPadding()
 	switch {
@@ -213,9 +220,6 @@ func (t *Text) Layout(forWriting bool) []model.Line {
 	nameLines(lines)
 	lines = t.WithColumns(lines, forWriting)
 	t.proposeTotals(lines)
-	if forWriting {
-		forgetPlaces(lines, nil)
-	}
 	if forWriting && len(padding) > 0 && padding[0].PadTo == 0 {
 		return lines
 	}
@@ -331,6 +335,9 @@ func nameLines(lines []model.Line) {
 // RecordLine proposes the path of the records: the only top-level line that repeats, or else the whole file, so that no
 // line is left unread.
 func RecordLine(lines []model.Line) (path string) {
+	if i := slices.IndexFunc(lines, func(l model.Line) bool { return l.Name == entryLine }); i >= 0 { // a batch can be large
+		return layout.New(lines).Kinds[i].Path().String()
+	}
 	isNamed := func(c model.Column) bool { return c.Name != "" }
 	for _, l := range lines {
 		if l.Once || l.Under != "" || !slices.ContainsFunc(l.Columns, isNamed) {

@@ -15,6 +15,9 @@ import (
 // surveyedLines is the number of lines of one kind from which its columns follow.
 const surveyedLines = 500
 
+// maxIntegerDigits is the length up to which digits can be one number.
+const maxIntegerDigits = 18
+
 // class is a set of the kinds of character that a position has.
 type class uint8
 
@@ -186,11 +189,12 @@ func (g grid) starts() []int {
 	return starts
 }
 
+// isRightAligned reports whether a column has numbers that are padded with spaces.
 func (g grid) isRightAligned(from, to int) bool {
-	return g.classes[from]&space != 0 && g.classes[to-1]&space == 0
+	return g.classes[from]&space != 0 && g.classes[to-1]&space == 0 && g.run(to-1, -1, digit|space|other) >= to-from
 }
 
-func (g grid) columns(forWriting bool) (columns []model.Column) {
+func (g grid) columns(forWriting, repeats bool) (columns []model.Column) {
 	starts := g.starts()
 	for i, from := range starts[:len(starts)-1] {
 		to := starts[i+1]
@@ -207,15 +211,36 @@ func (g grid) columns(forWriting bool) (columns []model.Column) {
 		default:
 			c.Name = "text"
 		}
-		if c.Name == "number" && forWriting {
-			c.Decimals = new(0)
+		if forWriting {
+			columns = append(columns, g.written(c, from, repeats)...)
+		} else {
+			columns = append(columns, c)
 		}
-		if c.Name == "text" && forWriting && g.isRightAligned(from, to) {
-			c.Align = "right"
-		}
-		columns = append(columns, c)
 	}
 	return columns
+}
+
+// written completes a column for writing. One that can be an amount gets no decimal places, so that the user is asked.
+// The example does not show how its receiver expects a negative number either, unless it has one.
+func (g grid) written(c model.Column, from int, repeats bool) []model.Column {
+	const minAmountDigits = 5
+	blank, to := g.run(from, 1, space), from+c.Width
+	isPadded := !g.all(from, from+1, func(text string) bool { return text != "0" })
+	switch {
+	case c.Name == "number" && c.Sign != "":
+	case c.Name == "number" && g.classes[from]&sign != 0:
+		c.Sign = "leading"
+	case c.Name == "number" && repeats && isPadded && c.Width >= minAmountDigits:
+		c.Sign = "none"
+	case c.Name == "number":
+		c.Decimals = new(0)
+	case c.Name == "text" && g.isRightAligned(from, to):
+		c.Align = "right"
+	case c.Name == "text" && blank > 0:
+		c.Width -= blank
+		return []model.Column{{Width: blank}, c}
+	}
+	return []model.Column{c}
 }
 
 // WithColumns proposes the columns of the lines that have none.
@@ -226,7 +251,7 @@ func (t *Text) WithColumns(lines []model.Line, forWriting bool) []model.Line {
 			continue
 		}
 		if t.Delimiter == "" {
-			line.Columns = newGrid(found, len(line.Starts)).columns(forWriting)
+			line.Columns = newGrid(found, len(line.Starts)).columns(forWriting, !line.Once)
 		}
 		for _, l := range found {
 			for n := len(line.Columns); n < len(l.cells)-min(len(line.Starts), 1); n++ {

@@ -60,7 +60,7 @@ func (t *Text) possibleTotals(lines []model.Line, contents [][]sampleLine) (tota
 		for _, content := range contents {
 			possible.values = append(possible.values, digitsOf(valueOf(content)))
 		}
-		if slices.ContainsFunc(possible.values, func(v string) bool { return v != "" }) {
+		if slices.ContainsFunc(possible.values, func(v string) bool { return v != "" && v != "1" }) { // 1 is also a sequence number
 			totals = append(totals, possible)
 		}
 	}
@@ -121,7 +121,7 @@ func (t *Text) proposeTotals(lines []model.Line) {
 			t.splitAtTotals(line, found[0], totals)
 		}
 		for j := range line.Columns {
-			if c := &line.Columns[j]; strings.HasPrefix(c.Name, "number") && c.Sign == "" { // a cut trailer then fails the file
+			if c := &line.Columns[j]; strings.HasPrefix(c.Name, "number") && c.Sign == "" && c.Width <= maxIntegerDigits { // a cut trailer then fails the file
 				c.Decimals = new(0)
 			}
 			t.proposeTotal(line, j, found, totals)
@@ -134,7 +134,6 @@ var proposedName = regexp.MustCompile(`^(number|text|column)\d+$`)
 // FindSums proposes the sums that the example of a written file shows once its columns are corrected. It changes only the
 // columns that still have a proposed name and no value. isMapped takes LINE.COLUMN.
 func (t *Text) FindSums(lines []model.Line, isMapped func(name string) bool) {
-	known := summedColumns(lines)
 	t.eachTrailer(lines, func(line *model.Line, found []sampleLine, totals []possibleTotal) {
 		totals = slices.DeleteFunc(totals, func(total possibleTotal) bool { return total.Op != "sum" || len(total.values[0]) < 3 })
 		for j, c := range line.Columns {
@@ -143,33 +142,6 @@ func (t *Text) FindSums(lines []model.Line, isMapped func(name string) bool) {
 			}
 		}
 	})
-	forgetPlaces(lines, known)
-}
-
-// summedColumns returns those of a layout as LINE.COLUMN.
-func summedColumns(lines []model.Line) (names []string) {
-	for _, line := range lines {
-		for _, c := range line.Columns {
-			if c.Total != nil && c.Total.Op == "sum" {
-				names = append(names, c.Total.From...)
-			}
-		}
-	}
-	return names
-}
-
-// forgetPlaces removes the proposed 0 places from summed columns, except the known ones, so that the user is asked.
-// A whole amount would otherwise be written as cents.
-func forgetPlaces(lines []model.Line, known []string) {
-	summed := summedColumns(lines)
-	for _, line := range lines {
-		for i, c := range line.Columns {
-			name := line.Name + "." + c.Name
-			if slices.Contains(summed, name) && !slices.Contains(known, name) && c.Decimals != nil && *c.Decimals == 0 {
-				line.Columns[i].Decimals = nil
-			}
-		}
-	}
 }
 
 // splitAtTotals marks the columns of a trailer again, if its adjacent numbers are a series of totals.

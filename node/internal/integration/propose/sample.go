@@ -99,11 +99,13 @@ func (w *walker) followLayout(source model.Source) {
 		if i := slices.IndexFunc(found, func(other leaf) bool { return slices.Equal(other.path, c.Path) }); i >= 0 {
 			l.values = found[i].values
 		}
-		switch isCount := c.Column.Total != nil && c.Column.Total.Op == "count"; {
+		switch isCount := c.Column.Total != nil && c.Column.Total.Op != "sum"; {
 		case isCount || c.Column.Decimals != nil && *c.Column.Decimals == 0:
 			l.declared.Type = "integer"
 		case c.Column.IsNumber:
 			l.declared.Type = "decimal"
+		case c.Column.Align != "":
+			l.declared.Type = "text"
 		case IsDateColumn(l.texts()):
 			l.declared = model.SourceField{Type: "date", Read: "yyyyMMdd"}
 		}

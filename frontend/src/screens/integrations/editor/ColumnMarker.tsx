@@ -26,7 +26,7 @@ export function ColumnMarker({ line: { name, starts = '', columns = [] }, texts,
         {/* Each position has its own element, because WebKit's coordinates are wrong in a zoomed page. */}
         {Array.from({ length: Math.min(length, maxMarked) }, (_, i) => (
           <i
-            key={i} role="presentation" style={{ left: `${i + 0.5}ch` }} title={t('builder.layout.position', { n: i + 2 })}
+            key={i} role="presentation" style={{ left: `${(100 * (i + 0.5)) / length}%`, width: `${100 / length}%` }} title={t('builder.layout.position', { n: i + 2 })}
             onClick={() => onChange(toggleBoundary(columns, i + 1 - starts.length))}
           />
         ))}

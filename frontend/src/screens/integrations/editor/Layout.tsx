@@ -40,6 +40,7 @@ export function SourceLayout() {
       <div ref={heading} className="builder-heading"><h3>{t('builder.layout')}</h3>{propose}</div>
       {!source.columns && <p className="small quiet">{t(layout.length === 0 ? 'builder.layout.empty' : format === 'fixed' ? 'builder.layout.help' : 'builder.layout.several.help')}</p>}
       {layout.length > 1 && !hasTotals(layout) && <p className="small warn-text">{t('builder.layout.unverified')}</p>}
+      {hasTotals(layout) && !hasTotals(layout, 'sum') && <p className="small warn-text">{t('builder.layout.unverifiedSums')}</p>}
       {!source.columns && lines}
     </>
   )

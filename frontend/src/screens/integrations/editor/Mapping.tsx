@@ -34,11 +34,14 @@ export function Mapping({ index, target }: { index: number; target: IntegrationT
   const at = ['targets', index, 'fields']
   const { fields = [] } = target
   const { examples = {} } = draft.targets[index]?.description ?? {}
+  const isWorkbook = (target.file ?? target.mail?.attachment)?.format === 'xlsx'
   const move = (from: number, to: number) => {
     set(at, moved(fields, from, to))
     setOpen(to)
   }
-  const uses = JSON.stringify([draft.model.steps, draft.model.targets.map((one) => [one.when, one.file, one.mail, one.publish, one.fields?.map((field) => field.value)])])
+  // A cell of a workbook has the type of its field.
+  const adoptType = (i: number, type: string | undefined) => isWorkbook && !fields[i]?.type && set([...at, i, 'type'], type)
+  const uses = JSON.stringify([draft.model.steps, draft.model.targets.map((one) => [one.when, one.file, one.mail, one.publish, one.fields?.map((field) => field.value)])]).replaceAll(/"\w+":/g, '')
   const unused = (draft.model.source.fields ?? []).filter(({ path }) => !uses.includes(JSON.stringify(path).slice(1, -1))).map(({ path }) => pathLabel(path))
   return (
     <>
@@ -54,7 +57,7 @@ export function Mapping({ index, target }: { index: number; target: IntegrationT
             <FieldName at={[...at, i]} name={fieldLabel(target, field.to)} field={field} example={examples[field.to]} />
             {!field.value && target.sql?.scope?.[pathLabel(field.to)]
               ? <span className="small quiet">{t('builder.scope.fills')}</span>
-              : <Value at={[...at, i, 'value']} label={t('builder.valueOf', { name: fieldLabel(target, field.to) })} isMapping example={examples[field.to]} />}
+              : <Value at={[...at, i, 'value']} label={t('builder.valueOf', { name: fieldLabel(target, field.to) })} isMapping example={examples[field.to]} onField={({ type }) => adoptType(i, type)} />}
             <IconButton icon={SlidersHorizontal} label={t('builder.options')} aria-expanded={open === i} onClick={() => setOpen(open === i ? undefined : i)} />
             {open === i && (
               <div className="builder-stack builder-options">

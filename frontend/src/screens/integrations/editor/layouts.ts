@@ -76,4 +76,4 @@ export const withReferences = (lines: readonly IntegrationLine[], renaming: Rena
   }),
 }))
 
-export const hasTotals = (lines: readonly IntegrationLine[] = []): boolean => lines.some((line) => line.columns?.some((one) => one.total))
+export const hasTotals = (lines: readonly IntegrationLine[] = [], op?: string): boolean => lines.some((line) => line.columns?.some(({ total }) => total && (!op || total.op === op)))

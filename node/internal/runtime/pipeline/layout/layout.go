@@ -40,6 +40,8 @@ type Column struct {
 	model.Column
 	// IsNumber means that the file has digits with implied places, and the record a number in plain notation.
 	IsNumber bool
+	// IsAmount means that it has a sign or a sum other than a hash total, so its decimal places matter.
+	IsAmount bool
 
 	places int
 	from   int // its first position, from 0
@@ -76,7 +78,9 @@ func New(lines []model.Line) *Layout {
 func (k *Kind) addColumns() {
 	k.width = len([]rune(k.Starts))
 	for _, spec := range k.Line.Columns {
-		c := &Column{Column: spec, IsNumber: spec.Decimals != nil || spec.Sign != "", from: k.width, field: k.named}
+		c := &Column{Column: spec, IsAmount: spec.Sign != "", from: k.width, field: k.named}
+		isPaddedCount := spec.Total != nil && spec.Total.Op != "sum" && spec.Width > 0
+		c.IsNumber = spec.Decimals != nil || spec.Sign != "" || isPaddedCount
 		c.Width = max(c.Width, 0)
 		if spec.Decimals != nil {
 			c.places = max(*spec.Decimals, 0)
@@ -166,7 +170,7 @@ func (l *Layout) Scope(k *Kind, total *model.LineTotal) *Kind {
 // linkTotal makes the sources of a total add to it. A sum without places of its own has those of its first source.
 func (l *Layout) linkTotal(k *Kind, c *Column) {
 	scope := l.Scope(k, c.Total)
-	c.total = &slot{depth: scope.Depth, index: scope.slots}
+	c.total = &slot{depth: scope.Depth, index: scope.slots, owner: k}
 	scope.slots++
 	for _, other := range l.Kinds {
 		if other.IsWithin(scope) && c.Total.Op != "sum" && (len(c.Total.From) == 0 || slices.Contains(c.Total.From, other.Name)) {
@@ -179,6 +183,7 @@ func (l *Layout) linkTotal(k *Kind, c *Column) {
 			continue
 		}
 		column.summed = append(column.summed, c.slotFor(source))
+		column.IsAmount = column.IsAmount || !c.Total.LastDigits
 		if c.Decimals == nil && column.Decimals != nil {
 			c.Decimals, c.places, c.IsNumber = column.Decimals, column.places, true
 		}

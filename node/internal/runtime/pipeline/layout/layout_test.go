@@ -99,7 +99,6 @@ func TestRoundTrip(t *testing.T) {
 	for i := range 500 {
 		isFixed := i%3 > 0
 		l := randomLayout(random, isFixed)
-		l.Find("close").Columns[0].IsNumber = true // so that it is read without its zeros
 		lines, want := randomFile(t, random, l, isFixed)
 		text := strings.Join(lines, "")
 		trimmed := make([]string, len(lines))

@@ -113,6 +113,11 @@ func (c *Column) isCutAt(length int) bool {
 	return c.HasNumbers() && c.Align != "left" && !lacksOnlySign
 }
 
+// endsFilled reports whether a line has no trailing spaces that an editor could remove.
+func (k *Kind) endsFilled() bool {
+	return len(k.Columns) > 0 && strings.TrimSpace(k.Columns[len(k.Columns)-1].Fill) != ""
+}
+
 // numberAfter returns the first number of fixed-width text that a line of some length does not reach, or nil.
 func (k *Kind) numberAfter(length int) *Column {
 	for _, c := range k.Columns {

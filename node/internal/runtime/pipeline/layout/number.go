@@ -22,7 +22,7 @@ func (c *Column) cutSign(text string) (digits string, isNegative bool) {
 	if c.Sign == "trailing" {
 		sign, digits = text[len(text)-1], text[:len(text)-1]
 	}
-	if sign != '+' && sign != '-' {
+	if sign != '+' && sign != '-' || c.Sign == "none" {
 		return text, false
 	}
 	return strings.TrimSpace(digits), sign == '-'
@@ -57,15 +57,6 @@ func (c *Column) readNumber(text string, mark byte) (number string, ok bool) {
 		return sign + whole, true
 	}
 	return whole, true
-}
-
-// ValueOf returns the value that a trimmed text of the column stands for, or "" if it is invalid.
-func (c *Column) ValueOf(text string) string {
-	if !c.IsNumber || text == "" {
-		return text
-	}
-	number, _ := c.readNumber(text, '.')
-	return number
 }
 
 func signOf(isNegative bool) string {

@@ -101,6 +101,6 @@ func (p *progress) requireComplete() error {
 	case p.kind.Parent == nil:
 		return fmt.Errorf("the file ends without its line %s, so it is incomplete; ask its sender for a new one", k.Name)
 	default:
-		return fmt.Errorf("the line %s on line %d has no line %s, so the file is incomplete; ask its sender for a new one", p.kind.Name, p.line, k.Name)
+		return fmt.Errorf("%s is missing under %s, which starts on line %d, so the file is incomplete; ask its sender for a new one", k.Name, p.kind.Name, p.line)
 	}
 }

@@ -81,12 +81,14 @@ type parser struct {
 	builds  []bool // by the index of a kind
 	retains []bool // by depth
 
-	open     []node
-	tally    tally
-	number   int     // of the current line
-	mayBeCut bool    // it is part of a record, and its end may be missing
-	lacking  *Column // a number that it lacks, if it occurs once
-	isEnded  bool
+	open         []node
+	tally        tally
+	number       int     // of the current line
+	mayBeCut     bool    // it is part of a record, and its end may be missing
+	lacking      *Column // a number that it lacks, if it occurs once
+	isEnded      bool
+	lineCount    int
+	isPaddingCut bool // the current line fills a block, and lacks its end
 
 	retained     [][]*value.Object // by depth, in their order
 	retainedSize int
@@ -176,10 +178,8 @@ func (p *parser) step() error {
 	if p.open == nil {
 		err = p.enter(p.File, "", nil)
 	}
-	if p.isEnded && p.lacking != nil && !p.IsPartial {
-		err = fmt.Errorf("the file ends before the number %s, so it is incomplete; ask its sender for a new one", fault.Quote(p.lacking.Name))
-	} else if p.isEnded {
-		err = p.closeTo(0)
+	if p.isEnded {
+		err = p.end()
 	} else if err == nil {
 		err = p.add(text)
 	}
@@ -187,6 +187,20 @@ func (p *parser) step() error {
 		return err
 	}
 	return lineError{p.number, err}
+}
+
+func (p *parser) end() error {
+	const advice = "so it is incomplete; ask its sender for a new one"
+	if p.lacking != nil && !p.IsPartial {
+		return fmt.Errorf("the file ends before the number %s, %s", fault.Quote(p.lacking.Name), advice)
+	}
+	if err := p.closeTo(0); err != nil || p.IsPartial || p.BlockSize == 0 {
+		return err
+	}
+	if p.lineCount%p.BlockSize != 0 || p.isPaddingCut {
+		return fmt.Errorf("the file ends inside a block of %d lines, %s, or remove pad_to if the sender does not fill the last block", p.BlockSize, advice)
+	}
+	return nil
 }
 
 type lineError struct {
@@ -208,7 +222,8 @@ func (p *parser) add(text string) error {
 	if err != nil {
 		return err
 	}
-	p.lacking = nil
+	p.lineCount++
+	p.lacking, p.isPaddingCut = nil, k.PadTo > 0 && k.endsFilled() && !isWhole
 	if k.Once {
 		p.open[k.Depth-1].passed, p.lacking = k.place+1, k.numberAfter(utf8.RuneCountInString(text))
 	}

@@ -12,6 +12,7 @@ import (
 // slot is one total of each occurrence of a line, or of the file.
 type slot struct {
 	depth, index int
+	owner        *Kind  // the line that states it
 	codes        *codes // nil if every line is added
 }
 
@@ -55,12 +56,16 @@ func (s slot) factor(cells []string) int {
 	return s.codes.others
 }
 
-// unlistedCode returns the column of a code that is in none of the sums among which a column is divided, or -1.
+// unlistedCode returns the column of a code that is in none of the sums among which a line divides a column, or -1.
 func (c *Column) unlistedCode(cells []string) int {
-	if len(c.summed) < 2 || slices.ContainsFunc(c.summed, func(s slot) bool { return s.factor(cells) != 0 }) {
-		return -1
+	for i, s := range c.summed {
+		hasOwner := func(other slot) bool { return other.owner == s.owner }
+		includes := func(other slot) bool { return hasOwner(other) && other.factor(cells) != 0 }
+		if slices.ContainsFunc(c.summed[:i], hasOwner) && !slices.ContainsFunc(c.summed, includes) {
+			return s.codes.column
+		}
 	}
-	return c.summed[0].codes.column
+	return -1
 }
 
 // sum is an exact total. Its short part takes the additions while it can.
@@ -131,8 +136,15 @@ func (l *Layout) totalOf(c *Column, t tally) (decimal.Number, error) {
 	if err == nil {
 		total, err = total.Add(s.long)
 	}
-	if err != nil || !c.Total.LastDigits {
+	if err != nil {
 		return total, err
 	}
-	return decimal.Parse(c.lastDigits(total.String()))
+	text := total.String()
+	if c.Sign == "none" {
+		text = strings.TrimPrefix(text, "-")
+	}
+	if c.Total.LastDigits {
+		text = c.lastDigits(text)
+	}
+	return decimal.Parse(text)
 }

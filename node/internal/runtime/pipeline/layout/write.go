@@ -26,13 +26,19 @@ var (
 	unlisted = reject.Reason{
 		Code: "total_code_unlisted", Text: "{field}: no sum of {name} includes the code {value}; correct it, or add it to the totals that it belongs to",
 	}
+	isNegativeNumber = reject.Reason{
+		Code: "column_unsigned", Text: "{field}: {value} is negative, but its column has no sign; correct it, or set the sign that the receiver expects",
+	}
+	lacksAmount = reject.Reason{
+		Code: "column_empty", Text: "{field} is empty, but a total adds it; correct the record, give the field a default, or set the column's fill",
+	}
 	notNumber = reject.Reason{Code: "column_not_number", Text: "{field}: {value} is not a number, but its column has decimal places, a sign or a total"}
 	hasBreak  = reject.Reason{
 		Code: "column_control_character", Text: "{field}: {value} has a line break or another control character, which would shift the columns; replace it with a function",
 	}
 	needsCharset = reject.Reason{
 		Code: "column_charset",
-		Text: "{field}: {value} has a character that needs several bytes in UTF-8, which can shift the columns; set the file's charset to that of its receiver",
+		Text: "{field}: {value} has a character outside ASCII, which can shift the columns; set the file's charset to that of its receiver",
 	}
 )
 
@@ -247,6 +253,9 @@ func (w *Writer) cell(k *Kind, c *Column, text string) (_ string, err error) {
 	if !w.IsFixed {
 		return before + content + after, nil
 	}
+	if text == "" && c.IsSummed() && c.Fill == "" {
+		return "", lacksAmount.New("field", k.Name+"."+c.Name)
+	}
 	length := len(before) + utf8.RuneCountInString(content) + len(after)
 	switch {
 	case isPrintableASCII(content):
@@ -270,6 +279,9 @@ func (w *Writer) number(c *Column, text string, cite func(reject.Reason, ...any)
 	plain := strings.Replace(digits, ",", ".", 1)
 	if !isPlain(plain) {
 		return "", "", "", cite(notNumber)
+	}
+	if isNegative && c.Sign == "none" {
+		return "", "", "", cite(isNegativeNumber)
 	}
 	if c.Decimals != nil {
 		var isExact bool
@@ -301,4 +313,19 @@ func (c *Column) pad(before, content, after string, count int, isNumber bool) st
 	default:
 		return padding + before + content + after
 	}
+}
+
+// ValuesOf returns the value of each column in an example of a line. It is empty unless writing it gives the same text.
+// cells are the trimmed texts.
+func (w *Writer) ValuesOf(k *Kind, line string, cells []string) []string {
+	values, runes := slices.Clone(cells), []rune(line+strings.Repeat(" ", k.width))
+	for i, c := range k.Columns[:len(cells)] {
+		if c.IsNumber && cells[i] != "" {
+			values[i], _ = c.readNumber(cells[i], '.')
+		}
+		if cell, err := w.cell(k, c, values[i]); err != nil || w.IsFixed && cell != string(runes[c.from:c.from+c.Width]) {
+			values[i] = ""
+		}
+	}
+	return values
 }

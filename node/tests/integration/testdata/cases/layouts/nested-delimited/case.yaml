@@ -20,6 +20,6 @@ runs:
   - input: "H;North\nO;1\nI;A;1,50\nS;1,25\nT;5\n"
     error: [line 4, sum.amount is 1.25]
   - input: "H;North\nO;1\nI;A;1,50\nO;2\nS;0\nT;6\n"
-    error: the line order on line 2 has no line sum
+    error: sum is missing under order, which starts on line 2
   - input: "H;North\nI;A;1,50\nT;3\n"
     error: [line 2, not under a line order]

@@ -13,3 +13,9 @@ runs:
   - about: The number of blocks is wrong
     input: {name: d.txt, text: "11000\n60229000001250\n60278001000300\n60327002000075\n60230001000000\n903024004000030000013250001025\n99999999\n99999999\n"}
     error: ["end.blocks is 3, but the number of blocks is 2"]
+  - about: The file is cut between two lines of its padding
+    input: {name: e.txt, text: "11000\n60229000001250\n60278001000300\n60327002000075\n60230001000000\n902024004000030000013250001025\n99999999\n"}
+    error: ["ends inside a block of 4 lines"]
+  - about: The file is cut inside its last line
+    input: {name: f.txt, text: "11000\n60229000001250\n60278001000300\n60327002000075\n60230001000000\n902024004000030000013250001025\n99999999\n999999"}
+    error: ["ends inside a block of 4 lines"]

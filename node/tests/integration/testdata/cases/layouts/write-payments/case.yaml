@@ -1,4 +1,5 @@
 about: Totals select their lines by a code, a hash total retains its last digits, and the last block is filled.
+warnings: [{at: targets.0, code: layout_repeats}]
 runs:
   - input: {name: a.csv, text: "Code,Bank,Amount\n22,9000,12.5\n27,8001,3\n32,7002,0.75\n23,1,0\n"}
     counts: {written: 4}
@@ -12,3 +13,6 @@ runs:
   - about: An amount that would be in no total fails the run
     input: {name: c.csv, text: "Code,Bank,Amount\n22,1,1\n37,2,3\n"}
     error: ["no sum of amount includes the code"]
+  - about: So does a negative amount, for which the column has no sign
+    input: {name: d.csv, text: "Code,Bank,Amount\n22,1,-1\n"}
+    error: ["is negative, but its column has no sign"]

@@ -12,7 +12,7 @@ targets:
       format: fixed
       layout:
         - {name: head, starts: "1", once: true, columns: [{name: bank, width: 4}]}
-        - {name: entry, starts: "6", columns: [{name: code, width: 3, decimals: 0}, {name: bank, width: 4}, {name: amount, width: 6, decimals: 2}]}
+        - {name: entry, starts: "6", columns: [{name: code, width: 3, decimals: 0}, {name: bank, width: 4}, {name: amount, width: 6, decimals: 2, sign: none}]}
         - name: end
           starts: "9"
           once: true

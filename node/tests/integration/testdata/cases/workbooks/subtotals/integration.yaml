@@ -1,5 +1,6 @@
 version: 1
 name: sales
+on_invalid: reject
 source:
   channel: {transport: file, connection: inbox}
   format: csv
