@@ -106,6 +106,7 @@ func (a *attempt) isManualInput() bool {
 type endHabit struct {
 	usual, read lineEnds
 	hasChanged  bool
+	isSuspect   bool // a record was rejected
 }
 
 // isTruncated reports whether the last record of a text must be rejected. mayBeCut means that the record does not show
@@ -129,7 +130,9 @@ func (l *Ledger) isTruncated(ctx context.Context, a *attempt, end textEnd, mayBe
 	mayLackBreak := a.habit.usual.isUsual(end)
 	a.habit.read.add(end)
 	a.habit.hasChanged = a.habit.hasChanged || end.Terminated == mayLackBreak
-	return mayBeCut && !mayLackBreak && !a.TruncationReported, nil
+	isSuspect := mayBeCut && !mayLackBreak && !a.TruncationReported
+	a.habit.isSuspect = a.habit.isSuspect || isSuspect
+	return isSuspect, nil
 }
 
 func (l *Ledger) usualEnds(ctx context.Context, integration string) (lineEnds, error) {
@@ -141,18 +144,18 @@ func (l *Ledger) usualEnds(ctx context.Context, integration string) (lineEnds, e
 	return s.Ends, err
 }
 
-// settleEnds makes the ends of an input the usual ones once it has succeeded, or has failed because of them. After any
-// other failure, the next attempt must reject the same record.
+// settleEnds makes the ends of an input the usual ones once it has succeeded without a suspect record. Otherwise a sender's
+// retry of a cut file would pass.
 func (l *Ledger) settleEnds(ctx context.Context, a *attempt, e *store.End) {
 	if a.habit == nil || !a.habit.hasChanged {
 		return
 	}
-	if e.Failed {
-		if !slices.ContainsFunc(e.Records, func(r store.Rejection) bool { return r.Truncated }) {
-			return
-		}
+	if e.Failed && slices.ContainsFunc(e.Records, func(r store.Rejection) bool { return r.Truncated }) {
 		a.TruncationReported, a.dirty = true, true
 		a.control.NoteFinal() // only a resend accepts it
+	}
+	if e.Failed || a.habit.isSuspect {
+		return
 	}
 	if err := l.updateMirrorOf(ctx, a, func(s *mirrorState) { s.Ends = a.habit.read }); err != nil {
 		l.cfg.Log.WarnContext(ctx, "cannot store whether a file ends with a line break", "integration", a.integration, "error", err)

@@ -76,6 +76,7 @@ func (a *attempt) stateOf(item *pipeline.Item) (*store.ResendState, error) {
 		return nil, err
 	}
 	state.Leftovers, state.Unconfirmed, state.Collision, state.Lookups = item.Leftovers, item.Unconfirmed, item.Collision, item.Lookups
+	state.Truncated = item.Problem != nil && item.Problem.Truncated
 	state.Notation, state.Replayed = a.in.Notation, a.begun.Replay
 	state.Group, err = a.mapper.groupOf(item)
 	return state, err
@@ -130,6 +131,9 @@ func (a *attempt) processInput(input any) (err error) {
 	switch {
 	case a.begun.Resend != nil:
 		if a.resend, err = parseResend(a.run, input, a.begun.Resend.State); err != nil {
+			return err
+		}
+		if err := a.acceptEnd(); err != nil {
 			return err
 		}
 		return a.processRecords(a.run, func() (pipeline.Batches, error) {

@@ -34,6 +34,15 @@ func rejectTruncated(run *pipeline.Run, batch *pipeline.Batch, items []*pipeline
 	return err
 }
 
+// acceptEnd lets later files lack their final line break once a user resends a record that was rejected for that.
+func (a *attempt) acceptEnd() error {
+	if !a.resend.state.Truncated {
+		return nil
+	}
+	_, err := a.run.Store.IsTruncated("", false, false)
+	return err
+}
+
 // deliver takes a batch of mapped items.
 func (a *attempt) deliver(items []*pipeline.Item) error {
 	if err := a.noteRows(items); err != nil {

@@ -105,6 +105,8 @@ type ResendState struct {
 	Lookups     map[string][]any  `json:"lookups,omitzero"` // the rows of the lookups with an effect, by the digest of the call
 	// Replayed means that a replay has rejected it, so the targets without a key already have it.
 	Replayed bool `json:"replayed,omitzero"`
+	// Truncated means that its file lacked the usual final line break.
+	Truncated bool `json:"truncated,omitzero"`
 
 	Unknown jsontext.Value `json:",embed"`
 }

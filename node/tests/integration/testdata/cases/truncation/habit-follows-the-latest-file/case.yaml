@@ -1,4 +1,4 @@
-about: A first file, a sender without final line breaks, and a closed quote pass.
+about: A first file, a sender without final line breaks, and a closed quote pass. Only a resend makes a missing line break usual.
 runs:
   - input: "id,n\na,1"
     counts: {written: 1}
@@ -13,6 +13,13 @@ runs:
     counts: {written: 1, rejected: 1}
     rejections: [{line: 3, reason: may be truncated}]
     requests: ['POST /n {"n":"4"}']
+  - input: "id,n\na,41\nb,51"
+    counts: {written: 1, rejected: 1}
+    rejections: [{line: 3, reason: may be truncated}]
+    requests: ['POST /n {"n":"41"}']
+  - action: resend
+    line: 3
+    requests: ['POST /n {"n":"51"}']
   - input: "id,n\na,6"
     counts: {written: 1}
     requests: ['POST /n {"n":"6"}']
