@@ -101,6 +101,22 @@ line_number:1 item_number:2 item_number_type:EN quantity:3 quantity_unit:KGM lin
 	d.expect("no item", d.preview(edifact("ORDERS", "LIN+1'PIA+5+2:SA'QTY+21:3'UNS+S'")), "item_number: a value is required")
 }
 
+func TestTestInterchangeIsMarked(t *testing.T) {
+	message := edifact("ORDERS", "LIN+1++1:EN'QTY+21:12'UNS+S'")
+	got := newDraft(t, "edi-to-tables", message).preview(strings.Replace(message, "+7'UNH", "+7++++++1'UNH", 1))
+	if !strings.Contains(got, "test_indicator:1") {
+		t.Errorf("got %s, want the test indicator", got)
+	}
+}
+
+func TestDateWithTheDayFirst(t *testing.T) {
+	const line = "LIN+1++1:EN'QTY+21:12'UNS+S'"
+	got := newDraft(t, "edi-to-tables", edifact("ORDERS", "DTM+2:20270301:102'"+line)).preview(edifact("ORDERS", "DTM+2:01021203:4'"+line))
+	if !strings.Contains(got, "is not a date in the format yyyyMMdd") {
+		t.Errorf("got %s, want a rejection", got)
+	}
+}
+
 func TestReferencesOfALevel(t *testing.T) {
 	sample := strings.NewReplacer("ST*850", "ST*856", "BEG*00*SA*A7**20270301", "BSN*00*A7*20270301").
 		Replace(x12Order("HL*1**S~REF*BM*B9~HL*2*1*I~LIN*1*VP*4711~SN1*1*24*EA~CTT*2~"))
@@ -114,7 +130,7 @@ func TestX12ByQualifier(t *testing.T) {
 	d.expect("steps", d.steps(), "department=REF[]DP delivery_date=DTM[]002 buyer=N1[]BY ship_to=N1[]ST line_delivery_date=PO1[].DTM[]002")
 	later := "REF*IA*5~REF*DP*034~DTM*010*20270402~DTM*002*20270408~N1*BT*Office~N1*ST*Depot*92*S2~N4*Reno~PO1*1*200*EA*4.5*HP*VP*1~CTT*1~"
 	d.expect("later message", d.preview(x12Order(later)), `
-purpose:00 order_date:2027-03-01 line_count:1 department:034 delivery_date:2027-04-08 buyer_name:null buyer_party_id:null buyer_city:null ship_to_name:Depot ship_to_party_id:S2 ship_to_city:Reno
+purpose:00 order_date:2027-03-01 line_count:1 test_indicator:P department:034 delivery_date:2027-04-08 buyer_name:null buyer_party_id:null buyer_city:null ship_to_name:Depot ship_to_party_id:S2 ship_to_city:Reno
 line_number:1 quantity:200 unit:EA price:4.5 price_basis_code:HP item_number_type:VP item_number:1 line_delivery_date:null`)
 	d.expect("no price", d.preview(x12Order("PO1*1*200*EA***VP*1~CTT*1~")), "price: a value is required")
 }

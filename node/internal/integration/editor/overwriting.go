@@ -17,6 +17,8 @@ func (d *describer) uniqueKeys(t *model.Target) [][]string {
 	if isNew && t.Each == "" && edi.IsStandard(d.out.Model.Source.Format) {
 		// Two buyers can use one document number, so only the same message replaces a row.
 		return [][]string{
+			{"sender", "interchange_number", "group_number", "message_number", "document_number"},
+			{"sender", "interchange_number", "group_number", "message_number", "order_number"},
 			{"sender", "interchange_number", "message_number", "document_number"},
 			{"sender", "interchange_number", "message_number", "order_number"},
 		}

@@ -20,6 +20,7 @@ var (
 	// companions has the value that completes another one, or changes its meaning, but that many samples lack.
 	companions = map[string]model.SourceField{
 		"PRI-1.2": {Path: "PRI-1.5", Type: "decimal"}, "IMD-3.4": {Path: "IMD-3.5", Type: "text"}, "NAD-4.1": {Path: "NAD-4.2", Type: "text"},
+		"UNB-5.1": {Path: "UNB-11.1", Type: "text"}, "BIG-2.1": {Path: "BIG-7.1", Type: "text"},
 		"QTY-1.2": {Path: "QTY-1.3", Type: "text"}, "PO1-4.1": {Path: "PO1-5.1", Type: "text"}, "IT1-4.1": {Path: "IT1-5.1", Type: "text"},
 	}
 )

@@ -6,7 +6,8 @@ import "signalbox.internal/node/library/edi"
 // value, or a value with one of its codes. The app translates the names, and new columns get them. It is read-only.
 var Terms = map[string]map[string]string{
 	edi.EDIFACT: {
-		"UNB": "interchange", "UNB-2.1": "sender", "UNB-3.1": "recipient", "UNB-5.1": "interchange_number", "UNH-1.1": "message_number",
+		"UNB": "interchange", "UNB-2.1": "sender", "UNB-3.1": "recipient", "UNB-5.1": "interchange_number",
+		"UNB-11.1": "test_indicator", "UNH-1.1": "message_number",
 		"UNH-2.1": "message_type", "UNH-2.3": "version", "BGM-1.1": "document_type", "BGM-2.1": "document_number", "BGM-3.1": "purpose",
 		"DTM": "dates", "DTM-1.1": "date_type", "DTM-1.2": "date", "DTM-1.3": "date_format", "DTM-1.1=2": "delivery_date",
 		"DTM-1.1=4": "order_date", "DTM-1.1=11": "dispatch_date", "DTM-1.1=13": "due_date", "DTM-1.1=17": "estimated_delivery",
@@ -32,6 +33,7 @@ var Terms = map[string]map[string]string{
 	},
 	edi.X12: {
 		"ISA": "interchange", "ISA-6.1": "sender", "ISA-8.1": "recipient", "ISA-13.1": "interchange_number", "GS-8.1": "version",
+		"ISA-15.1": "test_indicator", "GS-6.1": "group_number", "BIG-7.1": "document_type",
 		"ST-1.1": "message_type", "ST-2.1": "message_number", "BEG-1.1": "purpose", "BEG-3.1": "order_number", "BEG-5.1": "order_date",
 		"BAK-3.1": "order_number", "BAK-4.1": "order_date", "BIG-1.1": "document_date", "BIG-2.1": "document_number", "BIG-3.1": "order_date",
 		"BIG-4.1": "order_number", "BSN-1.1": "purpose", "BSN-2.1": "document_number", "BSN-3.1": "document_date", "CUR-2.1": "currency",
@@ -62,6 +64,9 @@ var (
 	}
 	dateTerms = []string{"date", "order_date", "document_date"}
 )
+
+// envelopeTerms identify a message or mark it as a test, so new targets have them.
+var envelopeTerms = []string{"sender", "interchange_number", "group_number", "test_indicator"}
 
 // syntaxTerms only say how to read a message, so new targets omit them.
 var syntaxTerms = []string{"message_type", "version", "date_format"}

@@ -95,7 +95,7 @@ func OwnFields(source model.Source, fields []model.SourceField) []model.SourceFi
 	elements := listDepth(asList(pathOf(records))) - 1
 	isDocument := source.Request == nil && (source.Format == "json" || source.Format == "xml")
 	return slices.DeleteFunc(slices.Clone(fields), func(f model.SourceField) bool {
-		if f.Term == "sender" || f.Term == "interchange_number" { // they identify a message
+		if slices.Contains(envelopeTerms, f.Term) {
 			return false
 		}
 		path := withoutRows(pathOf(f.Path))

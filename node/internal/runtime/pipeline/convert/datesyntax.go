@@ -72,8 +72,9 @@ func readerOf(pattern string) dateReader {
 }
 
 // readEDI reads yyyyMMdd, optionally with HHmm or HHmmss. The other lengths can have a year of two digits.
+// A year before 1900 shows that the day is first.
 func readEDI(word string) (timestamp, bool) {
-	if n := len(word); n != 8 && n != 12 && n != 14 {
+	if n := len(word); n != 8 && n != 12 && n != 14 || word < "1900" {
 		return timestamp{}, false
 	}
 	return readHL7(word)
