@@ -53,6 +53,7 @@ async function writeLayout({ page, step, look, start, upload, append, select, fi
     await fill('Example', stock)
     await group('Columns of detail').waitFor()
     await look('builder-layout-target')
+    await fill('Implied decimals', '0', group('number3'))
     await constant('header.text1', 'W2')
     await select('Value of header.date2', 'Time received or due')
     await select('Value of detail[].text1', 'sku')

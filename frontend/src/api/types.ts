@@ -5948,6 +5948,8 @@ export interface IntegrationLineTotal {
   subtract?: string[];
   /** it omits the leading digits that do not fit, as a hash total does */
   last_digits?: boolean;
+  /** it adds each number without its last digit */
+  skip_check_digit?: boolean;
 }
 
 /** LineExample has what a sample shows of one [Line]. */
@@ -6585,7 +6587,7 @@ export interface IntegrationAnalyzeRequest {
   records?: string;
   /** replace source.layout with a proposal */
   layout?: boolean;
-  /** for EDI, insert list steps for the sample's qualifiers before the existing steps; set it only while no field is mapped manually */
+  /** insert the steps that an EDI or NACHA sample needs before the existing ones; set it only while no field is mapped manually */
   steps?: boolean;
 }
 

@@ -58,7 +58,7 @@ type AnalyzeRequest struct {
 
 	Records *string `json:"records,omitempty" jsonschema:"a new value of source.records, to which all paths are adapted"`
 	Layout  bool    `json:"layout,omitempty" jsonschema:"replace source.layout with a proposal"`
-	Steps   bool    `json:"steps,omitempty" jsonschema:"for EDI, insert list steps for the sample's qualifiers before the existing steps; set it only while no field is mapped manually"`
+	Steps   bool    `json:"steps,omitempty" jsonschema:"insert the steps that an EDI or NACHA sample needs before the existing ones; set it only while no field is mapped manually"`
 }
 
 // Analysis is the result of an [AnalyzeRequest].

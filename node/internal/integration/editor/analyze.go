@@ -95,6 +95,7 @@ func (e Editor) analyze(ctx context.Context, in integrationapi.AnalyzeRequest, o
 	followLayout(source, sampled)
 	if in.Steps {
 		propose.QualifierSteps(&out.Model, records)
+		propose.SkipRepeatedFile(&out.Model)
 	}
 	if out.Renamed != nil {
 		addUnrepaired(out)

@@ -55,6 +55,15 @@ func TestKnownLayoutsAreRead(t *testing.T) {
 	}
 }
 
+func TestRepeatedACHFileIsSkipped(t *testing.T) {
+	d := newDraft(t, "layout-to-table", achFile)
+	d.upload(achFile)
+	if len(d.Model.Steps) != 1 || d.Model.ChangedStep() == nil {
+		t.Fatalf("got the steps %+v, want only changed", d.Model.Steps)
+	}
+	d.expect("problems", fmt.Sprint(d.previewOf(achFile).Problems), "[]")
+}
+
 // payments is a draft that writes a CSV file as an example shows.
 func payments(t *testing.T, sample, example string) (*draft, integrationapi.Description) {
 	t.Helper()
@@ -65,8 +74,8 @@ func payments(t *testing.T, sample, example string) (*draft, integrationapi.Desc
 
 func TestKnownLayoutsAreWritten(t *testing.T) {
 	for example, sample := range map[string]string{
-		achFile: "transaction_code,routing_first_8,routing_last_digit,account,amount,receiver_name\n" +
-			"22,02100002,1,00123,1250.5,Shop North\n27,01100001,5,A-77,7,Shop South\n",
+		achFile: "transaction_code,routing,account,amount,receiver_name\n" +
+			"22,021000021,00123,1250.5,Shop North\n27,11000015,A-77,7,Shop South\n",
 		abaFile: "bsb,account,transaction_code,amount,account_name,reference\n032-000,00123,53,3,Shop North,R1\n062-000,A-77,13,10,Shop South,R2\n",
 	} {
 		d, description := payments(t, sample, example)
@@ -80,6 +89,9 @@ func TestKnownLayoutsAreWritten(t *testing.T) {
 			t.Fatalf("got %+v, %+v, %+v", out, out.Data, description.Questions)
 		}
 		d.expect("the file", out.Data.Targets[0].Files[0].Text, example)
+		if rejected := d.previewOf(strings.Replace(sample, "A-77", "", 1)).Data.Rejected; len(rejected) != 1 {
+			t.Errorf("a payment without an account: got the rejections %+v", rejected)
+		}
 	}
 }
 

@@ -75,7 +75,9 @@ func (d *describer) lineFields(t *model.Target, out *model.Output, source []mode
 			f.Value = nil
 		}
 		names := strings.Split(strings.ReplaceAll(f.To, "[]", ""), ".")
-		if v := example.KnownValue(names[len(names)-2], names[len(names)-1]); v != nil && isNew {
+		line, column := names[len(names)-2], names[len(names)-1]
+		f.Required = f.Required || isNew && example.Requires(line, column)
+		if v := example.KnownValue(line, column); v != nil && isNew {
 			f.Value = v
 		}
 		t.Fields[i] = withSourceType(f, source)

@@ -132,6 +132,7 @@ func (c layoutCheck) column(at string, k *layout.Kind, i int) {
 		c.require(at+".name", spec.Name)
 		c.total(at+".total", k, spec.Total, spec.Decimals)
 		c.codes(at+".total", spec.Total)
+		c.onlyWith(at+".total.skip_check_digit", spec.Total.SkipCheckDigit && spec.Total.Op != "sum", "op: sum")
 		c.onlyWith(at+".total.last_digits", spec.Total.LastDigits && !isFixed, "format: fixed")
 	}
 }

@@ -30,7 +30,7 @@ func (g *generator) parseLayout(t *target, at string, out *model.Output, o *outp
 		o.Columns = g.sharedColumns(out, t.fields)
 	}
 	g.warnOfEmptyColumns(t, lines)
-	if out.Format != "xlsx" && writesTotals(t.Target) && transportOf(g.m.Source) == "file" && g.m.ChangedStep() == nil {
+	if out.Format != "xlsx" && writesTotals(t.Target) && transportOf(g.m.Source) == "file" && !passesKeyOnce(g.m.ChangedStep()) {
 		g.warn(t.at, "layout_repeats")
 	}
 	all := slices.DeleteFunc(t.fields, func(f field) bool { return !f.isMapped() || len(f.path) < 2 })
@@ -47,6 +47,12 @@ func (g *generator) parseLayout(t *target, at string, out *model.Output, o *outp
 	}
 }
 
+// passesKeyOnce reports whether a step, which may be nil, also skips a known record that has other values.
+func passesKeyOnce(step *model.Changed) bool {
+	isNoKey := func(path string) bool { return !slices.Contains(step.Key, path) }
+	return step != nil && len(step.Compare) > 0 && !slices.ContainsFunc(step.Compare, isNoKey)
+}
+
 // warnOfEmptyColumns names the columns without a value in the lines that are written.
 func (g *generator) warnOfEmptyColumns(t *target, lines *layout.Layout) {
 	hasValue := func(prefix string, isWhole bool) bool {
@@ -54,6 +60,7 @@ func (g *generator) warnOfEmptyColumns(t *target, lines *layout.Layout) {
 			return f.Value != nil && (f.To == prefix || !isWhole && strings.HasPrefix(f.To, prefix+"."))
 		})
 	}
+	const maxNames = 8
 	var names []string
 	for _, k := range lines.Kinds {
 		if !k.Once && !hasValue(k.Path().String(), false) {
@@ -64,6 +71,9 @@ func (g *generator) warnOfEmptyColumns(t *target, lines *layout.Layout) {
 				names = append(names, k.Name+"."+c.Name)
 			}
 		}
+	}
+	if len(names) > maxNames {
+		names = append(names[:maxNames], "…")
 	}
 	if len(names) > 0 {
 		g.warn(t.at+".fields", "layout_unmapped", "names", strings.Join(names, ", "))

@@ -51,6 +51,8 @@ func (g *generator) tableWriter(t *target) deferred[pipeline.Writer] {
 			g.warn(at+".mode", "insert_per_run")
 		} else if RepeatsLines(g.m, t.Target) {
 			g.warn(at+".mode", "insert_of_lines")
+		} else if len(s.Layout) > 0 && g.m.ChangedStep() == nil {
+			g.warn(at+".mode", "insert_of_file")
 		}
 	case "update":
 		if len(o.Columns) == len(key) {

@@ -41,7 +41,8 @@ type LineTotal struct {
 	Include  []string `json:"include,omitempty"`  // the codes that are added; default: all that are not subtracted
 	Subtract []string `json:"subtract,omitempty"` // the codes that are subtracted
 
-	LastDigits bool `json:"last_digits,omitempty"` // it omits the leading digits that do not fit, as a hash total does
+	LastDigits     bool `json:"last_digits,omitempty"`      // it omits the leading digits that do not fit, as a hash total does
+	SkipCheckDigit bool `json:"skip_check_digit,omitempty"` // it adds each number without its last digit
 }
 
 // LineExample has what a sample shows of one [Line].

@@ -54,6 +54,11 @@ func (t *Text) KnownValue(line, column string) *model.Value {
 	return nil
 }
 
+// Requires reports whether a payment in a standard file is invalid without a column.
+func (t *Text) Requires(line, column string) bool {
+	return t.known() != nil && line == entryLine && slices.Contains([]string{"routing", "bsb", "account", "transaction_code"}, column)
+}
+
 // linesFor adapts the layout. A written file has one batch, and a sender that does not fill its last block need not.
 func (k *knownLayout) linesFor(t *Text, forWriting bool) []model.Line {
 	lines := k.lines()
@@ -74,6 +79,19 @@ func (k *knownLayout) linesFor(t *Text, forWriting bool) []model.Line {
 		}
 	}
 	return lines
+}
+
+// SkipRepeatedFile inserts the step changed if the source is a NACHA file, whose header identifies it.
+func SkipRepeatedFile(m *model.Model) {
+	const file = "$parent.$parent."
+	key := []string{
+		file + "header.origin", file + "header.creation_date", file + "header.file_id_modifier",
+		file + "trailer.entry_hash", file + "trailer.debit_total", file + "trailer.credit_total",
+	}
+	isMissing := func(path string) bool { return !hasElement(m.Source.Fields, pathOf(path)) }
+	if m.ChangedStep() == nil && !slices.ContainsFunc(key, isMissing) {
+		m.Steps = slices.Insert(m.Steps, 0, model.Step{Changed: &model.Changed{Key: append(key, "$meta.line"), ForgetAfter: "90d"}})
+	}
 }
 
 func filler(width int) model.Column { return model.Column{Width: width} }
@@ -107,7 +125,7 @@ func nacha() []model.Line {
 	totals := func(countWidth int) []model.Column {
 		return []model.Column{
 			totalOf("entry_count", countWidth, countOf(entryLine, addendaLine)),
-			totalOf("entry_hash", 10, model.LineTotal{Op: "sum", From: []string{"entry.routing_first_8"}, LastDigits: true}),
+			totalOf("entry_hash", 10, model.LineTotal{Op: "sum", From: []string{"entry.routing"}, LastDigits: true, SkipCheckDigit: true}),
 			totalOf("debit_total", 12, amountsOf(debits, nil)), totalOf("credit_total", 12, amountsOf(credits, nil)),
 		}
 	}
@@ -123,7 +141,7 @@ func nacha() []model.Line {
 			leftText("settlement_day", 3), leftText("originator_status", 1), leftText("originating_bank", 8), unsigned("batch_number", 7, 0),
 		}},
 		{Name: entryLine, Starts: "6", Under: "batch", Columns: []model.Column{
-			leftText("transaction_code", 2), rightText("routing_first_8", 8), leftText("routing_last_digit", 1), leftText("account", 17),
+			leftText("transaction_code", 2), rightText("routing", 9), leftText("account", 17),
 			unsigned("amount", 10, 2), leftText("receiver_id", 15), leftText("receiver_name", 22), leftText("entry_data", 2),
 			leftText("has_addenda", 1), leftText("trace_bank", 8), unsigned("trace_number", 7, 0),
 		}},

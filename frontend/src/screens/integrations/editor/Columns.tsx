@@ -96,6 +96,7 @@ function ColumnOptions({ at, lines, column: { total }, isFixed }: { at: Path; li
       {total && total.op !== 'blocks' && <Choices at={[...at, 'total', 'from']} label="builder.layout.total.from" placeholder={total.op === 'count' && !total.from?.length ? t('builder.layout.allLines') : undefined} options={sources.map((value) => ({ value, label: value }))} />}
       {total && !!total.from?.length && <Codes at={[...at, 'total']} lines={lines} total={total} />}
       {total?.op === 'sum' && isFixed && <Check at={[...at, 'total', 'last_digits']} label="builder.layout.total.lastDigits" />}
+      {total?.op === 'sum' && <Check at={[...at, 'total', 'skip_check_digit']} label="builder.layout.total.skipCheckDigit" />}
       <Choice at={[...at, 'sign']} label="builder.layout.sign" group="sign" values={['leading', 'trailing', 'none']} />
       {isFixed && <Choice at={[...at, 'align']} label="builder.layout.align" group="align" values={['left', 'right']} placeholder={t('builder.layout.byType')} />}
       {isFixed && isWritten && <Text at={[...at, 'fill']} label="builder.layout.fill" help="builder.layout.fill.help" placeholder={t('builder.layout.byType')} />}

@@ -170,7 +170,7 @@ func (l *Layout) Scope(k *Kind, total *model.LineTotal) *Kind {
 // linkTotal makes the sources of a total add to it. A sum without places of its own has those of its first source.
 func (l *Layout) linkTotal(k *Kind, c *Column) {
 	scope := l.Scope(k, c.Total)
-	c.total = &slot{depth: scope.Depth, index: scope.slots, owner: k}
+	c.total = &slot{depth: scope.Depth, index: scope.slots, owner: k, skipsDigit: c.Total.SkipCheckDigit}
 	scope.slots++
 	for _, other := range l.Kinds {
 		if other.IsWithin(scope) && c.Total.Op != "sum" && (len(c.Total.From) == 0 || slices.Contains(c.Total.From, other.Name)) {
@@ -183,7 +183,7 @@ func (l *Layout) linkTotal(k *Kind, c *Column) {
 			continue
 		}
 		column.summed = append(column.summed, c.slotFor(source))
-		column.IsAmount = column.IsAmount || !c.Total.LastDigits
+		column.IsAmount = column.IsAmount || !c.Total.LastDigits && !c.Total.SkipCheckDigit
 		if c.Decimals == nil && column.Decimals != nil {
 			c.Decimals, c.places, c.IsNumber = column.Decimals, column.places, true
 		}

@@ -90,6 +90,13 @@ func (c *Column) lastDigits(number string) string {
 	return signOf(isNegative) + "0" + unsigned[max(len(whole)-max(room, 0), 0):]
 }
 
+// withoutLastDigit removes a check digit from the whole part of a number in plain notation.
+func withoutLastDigit(number string) string {
+	unsigned, isNegative := strings.CutPrefix(number, "-")
+	whole, _, _ := strings.Cut(unsigned, ".")
+	return signOf(isNegative) + "0" + whole[:max(len(whole)-1, 0)]
+}
+
 // isPlain reports whether a text is a number without a sign in plain notation.
 func isPlain(unsigned string) bool {
 	whole, fraction, hasPoint := strings.Cut(unsigned, ".")

@@ -14,6 +14,7 @@ type slot struct {
 	depth, index int
 	owner        *Kind  // the line that states it
 	codes        *codes // nil if every line is added
+	skipsDigit   bool   // the last one of each number
 }
 
 // codes decides by a column whether a line is added to a total (1), subtracted (-1) or omitted (0).
@@ -110,11 +111,14 @@ func (t *tally) enter(k *Kind, cells []string) {
 func (t tally) add(c *Column, number string, cells []string) error {
 	for _, s := range c.summed {
 		signed := number
+		if s.skipsDigit {
+			signed = withoutLastDigit(number)
+		}
 		switch s.factor(cells) {
 		case 0:
 			continue
 		case -1:
-			signed = strings.TrimPrefix("-"+number, "--")
+			signed = strings.TrimPrefix("-"+signed, "--")
 		}
 		if err := t[s.depth][s.index].add(signed); err != nil {
 			return err
