@@ -2,6 +2,7 @@ package editor
 
 import (
 	"fmt"
+	"math"
 	"strings"
 	"testing"
 
@@ -103,4 +104,12 @@ func TestExampleOfAnotherLayout(t *testing.T) {
 	}
 	d.expect("decimal places to enter", strings.Join(questions, " "), "detail.number2")
 	d.expect("a text after a space", description.Examples["header.text4"], "PAY")
+}
+
+func TestExampleWithHugeColumns(t *testing.T) {
+	d, _ := payments(t, "name,amount\nBolt,12\n", abaFile)
+	columns := d.Model.Targets[0].File.Layout[1].Columns
+	columns[4].Decimals, columns[5].Width = new(math.MaxInt), math.MaxInt
+	examples := d.describe(0).Examples
+	d.expect("examples", examples["entry[].bsb"]+"|"+examples["entry[].amount"]+"|"+examples["entry[].account_name"], "032-000||")
 }

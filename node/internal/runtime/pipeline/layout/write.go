@@ -316,15 +316,22 @@ func (c *Column) pad(before, content, after string, count int, isNumber bool) st
 }
 
 // ValuesOf returns the value of each column in an example of a line. It is empty unless writing it gives the same text.
-// cells are the trimmed texts.
+// cells are the trimmed texts. The layout need not be valid.
 func (w *Writer) ValuesOf(k *Kind, line string, cells []string) []string {
-	values, runes := slices.Clone(cells), []rune(line+strings.Repeat(" ", k.width))
+	const maxWidth = 1000
+	values, rest := make([]string, len(cells)), []rune(line[min(len(k.Starts), len(line)):])
 	for i, c := range k.Columns[:len(cells)] {
-		if c.IsNumber && cells[i] != "" {
-			values[i], _ = c.readNumber(cells[i], '.')
+		shown, text := string(rest[:min(c.Width, len(rest))]), cells[i]
+		rest = rest[min(c.Width, len(rest)):]
+		if text == "" || max(c.Width, c.places) > maxWidth {
+			continue
 		}
-		if cell, err := w.cell(k, c, values[i]); err != nil || w.IsFixed && cell != string(runes[c.from:c.from+c.Width]) {
-			values[i] = ""
+		if c.IsNumber {
+			text, _ = c.readNumber(text, '.')
+		}
+		cell, err := w.cell(k, c, text)
+		if err == nil && (!w.IsFixed || strings.TrimRight(cell, " ") == strings.TrimRight(shown, " ")) {
+			values[i] = text
 		}
 	}
 	return values
