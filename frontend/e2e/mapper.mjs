@@ -167,7 +167,7 @@ async function listOfRecords({ page, step, start, upload, part, append, select, 
     await select('List of records', 'people[]')
     await counts(2, 2, 0, 0)
     await part('File')
-    assert.doesNotMatch(await group('Results').innerText(), /people|batch/)
+    assert.equal(await group('Results').innerText(), 'id\tname\tbatch\n1\tAda\tB1\n2\tBob\tB1')
     await button('Discard changes').click()
     await dialog.getByRole('button', { name: 'Discard changes' }).click()
     await page.locator('.builder-job').first().waitFor()
