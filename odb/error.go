@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+
+	"signalbox.internal/odb/message"
 )
 
 // ErrorKind classifies an [Error]; the admin API, the CLI and retries branch on
@@ -89,6 +91,8 @@ type Fault struct {
 	Pointer string `json:"pointer"`        // JSON pointer (RFC 6901); empty means the whole input
 	Message string `json:"message"`        // what is wrong and what would be right
 	Code    string `json:"code,omitempty"` // set if clients handle the fault specially: "inapplicable", "undefined_variable"
+
+	Cause *message.Cause `json:"cause,omitempty"` // of Message, if the catalog has it
 }
 
 // codeInapplicable is the code of a fault whose field does not apply, given the other fields.
@@ -103,6 +107,11 @@ type Faults []Fault
 // Add appends a fault at pointer.
 func (f *Faults) Add(pointer, format string, args ...any) {
 	*f = append(*f, Fault{Pointer: pointer, Message: fmt.Sprintf(format, args...)})
+}
+
+// Report appends a fault at pointer, with a message of the catalog.
+func (f *Faults) Report(pointer string, n *message.Notice) {
+	*f = append(*f, Fault{Pointer: pointer, Message: n.Text, Cause: n.Cause})
 }
 
 // Error lists the faults in one line.

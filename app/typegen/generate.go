@@ -20,6 +20,7 @@ type location struct {
 // packages are read in this order; the first that has a name keeps it as it is. The wire packages that
 // are not listed follow node/api.
 var packages = []location{
+	{dir: "odb/message", onDemand: true},
 	{dir: "node/api/base"},
 	{dir: "node/api"},
 	{dir: "frontend/api", prefix: "App"},

@@ -65,7 +65,13 @@ func (g *generator) typeOf(r ref, e ast.Expr) string {
 func (g *generator) lookUp(r ref, e ast.Expr) (ref, bool) {
 	switch e := e.(type) {
 	case *ast.Ident:
-		return ref{src: r.src, name: e.Name}, r.src.types[e.Name] != nil
+		spec := r.src.types[e.Name]
+		if spec != nil && spec.Assign.IsValid() {
+			if aliased, ok := g.lookUp(r, spec.Type); ok {
+				return aliased, true
+			}
+		}
+		return ref{src: r.src, name: e.Name}, spec != nil
 	case *ast.SelectorExpr:
 		if s := g.sourceIn(types.ExprString(e.X)); s != nil {
 			return g.lookUp(ref{src: s}, e.Sel)

@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // internalDetail is all that callers learn of what went wrong inside.
@@ -25,6 +26,15 @@ func problemOf(err error) *api.Problem {
 	if p, ok := errors.AsType[*api.Problem](err); ok {
 		return p
 	}
+	p := classify(err)
+	if p.Code != api.CodeInternal {
+		p.Diagnosis = message.CauseOf(err)
+	}
+	return p
+}
+
+// classify returns the problem for the kind of an error.
+func classify(err error) *api.Problem {
 	if builds := deploy.BuildErrors(err); len(builds) > 0 {
 		p := endpoint.Reject(http.StatusUnprocessableEntity, api.CodeBuild, "the code does not compile; nothing was changed")
 		for _, b := range builds {

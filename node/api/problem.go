@@ -57,7 +57,7 @@ type Problem struct {
 
 	RetryAfter time.Duration `json:"-"` // from the header Retry-After; 0 when there is none
 
-	Diagnosis *base.Cause `json:"diagnosis,omitempty" jsonschema:"a code for the detail, if the desktop app cannot reach or manage the cluster, or a sign-in at an OAuth 2 provider fails"`
+	Diagnosis *base.Cause `json:"diagnosis,omitempty" jsonschema:"the code and parameters of the detail, if it has them"`
 }
 
 // Error returns the detail and every fault in one line.

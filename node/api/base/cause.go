@@ -1,38 +1,17 @@
 package base
 
-// Cause is a stable code with its parameters. It accompanies an English text, so that programs need not
-// parse that text and pages can translate it. A client shows the text if the cause is absent or unknown.
-type Cause struct {
-	Code   string            `json:"code" jsonschema:"stable; later releases add others"`
-	Params map[string]string `json:"params,omitempty" jsonschema:"they depend on the code; times are in RFC 3339 format"`
-}
+import "signalbox.internal/odb/message"
+
+// The types of package message, which the codes below belong to.
+type (
+	// Cause is a stable code with its parameters.
+	Cause = message.Cause
+	// Notice is an English text with its cause.
+	Notice = message.Notice
+)
 
 // NewCause returns a cause with parameters that are given as pairs of name and value. It omits empty values.
-func NewCause(code string, pairs ...string) *Cause {
-	c := &Cause{Code: code}
-	for i := 0; i+1 < len(pairs); i += 2 {
-		if pairs[i+1] == "" {
-			continue
-		}
-		if c.Params == nil {
-			c.Params = map[string]string{}
-		}
-		c.Params[pairs[i]] = pairs[i+1]
-	}
-	return c
-}
-
-// Is reports whether c has a code. c can be nil.
-func (c *Cause) Is(code string) bool { return c != nil && c.Code == code }
-
-// Notice is an English text with its cause. As an error, it passes the cause to the code that reports it.
-type Notice struct {
-	Text  string `json:"text"`
-	Cause *Cause `json:"cause,omitempty"`
-}
-
-// Error implements error.
-func (n *Notice) Error() string { return n.Text }
+func NewCause(code string, pairs ...string) *Cause { return message.NewCause(code, pairs...) }
 
 // The causes of pauses that a person must end. Each comment lists the parameters.
 const (

@@ -8,11 +8,17 @@ import (
 	"reflect"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/odb/message"
 )
 
 // Reject returns an error that is sent to the caller unchanged.
 func Reject(status int, code, format string, args ...any) *api.Problem {
 	return &api.Problem{Status: status, Code: code, Detail: fmt.Sprintf(format, args...)}
+}
+
+// RejectWith is [Reject] for a message of the catalog.
+func RejectWith(status int, code string, n *message.Notice) *api.Problem {
+	return &api.Problem{Status: status, Code: code, Detail: n.Text, Diagnosis: n.Cause}
 }
 
 // NotFound rejects a request for an object that does not exist.

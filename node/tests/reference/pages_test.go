@@ -28,7 +28,7 @@ func TestPages(t *testing.T) {
 		"kinds.md":       {"the field tags in odb", writeKinds},
 		"node-toml.md":   {"node/config/setting.go", writeSettings},
 		"error-codes.md": {codesFile, func(t *testing.T, p *page) { writeCodes(t, p, src) }},
-		"causes.md":      {"the declarations of reject.Reason", func(t *testing.T, p *page) { writeRejections(t, p, src) }},
+		"causes.md":      {"the declarations of message.Template or reject.Reason", func(t *testing.T, p *page) { writeSentences(t, p, src) }},
 		"metrics.md":     {"the metric's help text", func(t *testing.T, p *page) { writeMetrics(t, p, src, n) }},
 		"admin-api.md":   {"the operations in node/wire", func(t *testing.T, p *page) { writeRoutes(t, p, n) }},
 	} {

@@ -9,7 +9,6 @@ import { Failure } from '../health/Failure'
 import { errorText } from '../messages/cause'
 import { StatusMark } from '../messages/LifeCycle'
 import { withLabels } from '../integrations/labels'
-import { reasonText } from '../integrations/reason'
 import { Mark } from '../records/Mark'
 import { RunError } from '../records/RunError'
 import { RunNotes } from '../records/RunNotes'
@@ -85,6 +84,6 @@ function Reason({ cluster, run, message }: Omit<Progress, 'state'> & { cluster: 
   const text = withLabels(errorText(run?.error ?? message?.error))
   if (causeText(message?.diagnosis) !== undefined) return <Failure cluster={cluster} cause={message?.diagnosis} text={text} />
   const rejection = run?.rejection ?? message?.rejection
-  if (rejection && reasonText(rejection.cause)) return <RunError error={run?.error ?? message?.error} rejection={rejection} />
+  if (rejection && causeText(rejection.cause)) return <RunError error={run?.error ?? message?.error} rejection={rejection} />
   return message?.code === 'outgoing_down' ? <>{t('send.connectionDown')}<Original text={text} /></> : <ServerText text={text} />
 }

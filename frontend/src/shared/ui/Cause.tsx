@@ -2,12 +2,17 @@
 import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { type Cause, CauseCode } from '../../api/types'
-import { optionalText, t, time } from '../../text'
+import { currentLanguage, optionalText, t, time } from '../../text'
+import { germanMessages } from '../../text/messages'
 import { kindName } from './kinds'
 import { readable } from './readable'
 
 /** Returns undefined for a cause that is absent, unknown, or lacks a parameter. The caller then shows the server's text. */
-export const causeText = (cause: Cause | undefined): string | undefined => cause && withParams(optionalText(`cause.${cause.code}`), cause)
+export function causeText(cause: Cause | undefined): string | undefined {
+  if (!cause) return undefined
+  const translated = currentLanguage() === 'de' ? germanMessages.get(cause.code) : undefined
+  return withParams(optionalText(`cause.${cause.code}`), cause) ?? withParams(translated, cause)
+}
 
 /** Fills a text with the parameters of a cause. It returns undefined if one is missing. */
 export function withParams(template: string | undefined, { params = {} }: Cause): string | undefined {

@@ -6,8 +6,7 @@ import { shown, writeJSON } from '../../../api/json'
 import { getAt } from '../../../api/pointer'
 import type { Cause, IntegrationPreviewData, IntegrationPreviewRejection } from '../../../api/types'
 import { withLabels } from '../../../shared/integrations/labels'
-import { reasonText } from '../../../shared/integrations/reason'
-import { Original } from '../../../shared/ui/Cause'
+import { causeText, Original } from '../../../shared/ui/Cause'
 import { Blank } from '../../../shared/ui/states'
 import { currentLanguage, t } from '../../../text'
 import { cellsOf, stateLabel, unwrapped } from './cells'
@@ -125,7 +124,7 @@ function Cell({ name, value, absent, isFirst }: { name: string; value: unknown; 
 }
 
 /** In English, the server's sentence is shown, because it has the most details. */
-const translated = (cause: Cause | undefined): string | undefined => (currentLanguage() === 'en' ? undefined : reasonText(cause))
+const translated = (cause: Cause | undefined): string | undefined => (currentLanguage() === 'en' ? undefined : causeText(cause))
 
 function Stopped({ title, tone, all }: { title: string; tone: string; all: readonly IntegrationPreviewRejection[] }) {
   if (all.length === 0) return null

@@ -13,9 +13,10 @@ import (
 )
 
 const (
-	reasonType = "reject.Reason"
-	// germanRejections translates the server's sentences by their code.
-	germanRejections = "frontend/src/text/rejections/german.json"
+	reasonType   = "reject.Reason"
+	templateType = "message.Template"
+	// germanMessages has the files that translate the server's sentences by their code.
+	germanMessages = "frontend/src/text/messages"
 )
 
 var (
@@ -26,15 +27,15 @@ var (
 	englishParams = []string{"advice", "choices", "details", "found", "place", "subject"}
 )
 
-// reason is a declared sentence of a rejection.
+// reason is a declared sentence.
 type reason struct{ code, text string }
 
 // reasonLiterals returns the reasons that a literal declares: itself, or the values of its map.
-func reasonLiterals(lit *ast.CompositeLit) (found []ast.Expr) {
-	if nameOf(lit.Type) == reasonType {
+func reasonLiterals(lit *ast.CompositeLit, types []string) (found []ast.Expr) {
+	if slices.Contains(types, nameOf(lit.Type)) {
 		return []ast.Expr{lit}
 	}
-	if byKey, isMap := lit.Type.(*ast.MapType); isMap && nameOf(byKey.Value) == reasonType {
+	if byKey, isMap := lit.Type.(*ast.MapType); isMap && slices.Contains(types, nameOf(byKey.Value)) {
 		for _, entry := range lit.Elts {
 			found = append(found, entry.(*ast.KeyValueExpr).Value)
 		}
@@ -42,8 +43,8 @@ func reasonLiterals(lit *ast.CompositeLit) (found []ast.Expr) {
 	return found
 }
 
-// scanReasons returns the distinct reasons, sorted by code.
-func scanReasons(t *testing.T, src *sources) (all []reason) {
+// scanReasons returns the distinct sentences that have one of the types, sorted by code.
+func scanReasons(t *testing.T, src *sources, types ...string) (all []reason) {
 	t.Helper()
 	for _, f := range src.files {
 		for node := range ast.Preorder(f) {
@@ -51,7 +52,7 @@ func scanReasons(t *testing.T, src *sources) (all []reason) {
 			if !isLiteral {
 				continue
 			}
-			for _, declared := range reasonLiterals(lit) {
+			for _, declared := range reasonLiterals(lit, types) {
 				code, hasCode := src.text(f.Name.Name, fieldOf(declared, "Code"), nil)
 				text, hasText := src.text(f.Name.Name, fieldOf(declared, "Text"), nil)
 				if !hasCode || !hasText {
@@ -65,33 +66,36 @@ func scanReasons(t *testing.T, src *sources) (all []reason) {
 	return slices.Compact(all)
 }
 
-func writeRejections(t *testing.T, p *page, src *sources) {
+func writeSentences(t *testing.T, p *page, src *sources) {
 	t.Helper()
-	var rows [][]string
-	for _, r := range scanReasons(t, src) {
-		rows = append(rows, []string{code(r.code), prose(r.text)})
+	table := func(typeName string) {
+		var rows [][]string
+		for _, r := range scanReasons(t, src, typeName) {
+			rows = append(rows, []string{code(r.code), prose(r.text)})
+		}
+		p.table([]string{"Code", "Sentence"}, rows)
 	}
-	p.table([]string{"Code", "Sentence"}, rows)
+	table(reasonType)
+	p.heading(2, "Other messages")
+	p.paragraph("These are validation errors, warnings, the consequences of changes and the rejections of the admin API.")
+	table(templateType)
 }
 
-// TestRejectionsAreTranslated requires a German text for each reason. It is either one of the pages' own texts for a
-// cause, which can omit parameters, or else a translation of the sentence in [germanRejections].
-func TestRejectionsAreTranslated(t *testing.T) {
+// TestMessagesAreTranslated requires a German text for each sentence. It is either one of the pages' own texts for a
+// cause, which can omit parameters, or else a translation of the sentence in [germanMessages].
+func TestMessagesAreTranslated(t *testing.T) {
 	t.Parallel()
-	var translations map[string]string
-	if err := json.Unmarshal([]byte(readFile(t, filepath.Join(root, germanRejections))), &translations); err != nil {
-		t.Fatal(err)
-	}
-	own, params := germanCauses(t), sharedParams(scanReasons(t, parseSources(t)))
+	translations := germanSentences(t)
+	own, params := germanCauses(t), sharedParams(scanReasons(t, parseSources(t), reasonType, templateType))
 	for _, code := range slices.Sorted(maps.Keys(translations)) {
 		if _, isDeclared := params[code]; !isDeclared || own[code] != "" {
-			t.Errorf("%s: remove %s, which has no reason or has the text cause.%[2]s", germanRejections, code)
+			t.Errorf("%s: remove %s, which has no reason or has the text cause.%[2]s", germanMessages, code)
 		}
 	}
 	for _, code := range slices.Sorted(maps.Keys(params)) {
 		text := cmp.Or(own[code], translations[code])
 		if text == "" {
-			t.Errorf("%s: add a translation for %s", germanRejections, code)
+			t.Errorf("%s: add a translation for %s", germanMessages, code)
 			continue
 		}
 		if unknown := without(paramsOf(text), params[code]); len(unknown) > 0 {
@@ -101,6 +105,29 @@ func TestRejectionsAreTranslated(t *testing.T) {
 			t.Errorf("the German text of %s omits %v", code, omitted)
 		}
 	}
+}
+
+// germanSentences returns the translations of all files, by code.
+func germanSentences(t *testing.T) map[string]string {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join(root, germanMessages, "*.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	all := map[string]string{}
+	for _, file := range files {
+		var texts map[string]string
+		if err := json.Unmarshal([]byte(readFile(t, file)), &texts); err != nil {
+			t.Fatalf("%s: %v", file, err)
+		}
+		for code, text := range texts {
+			if all[code] != "" {
+				t.Errorf("%s: another file translates %s too", file, code)
+			}
+			all[code] = text
+		}
+	}
+	return all
 }
 
 // germanCauses returns the pages' German texts for causes, by code.
