@@ -48,7 +48,7 @@ func readAll(root string) ([]*source, error) {
 		}
 	}
 	var sources []*source
-	for _, l := range slices.Concat(packages[:2], unlisted, packages[2:]) {
+	for _, l := range slices.Concat(packages[:3], unlisted, packages[3:]) {
 		s, err := read(root, l)
 		if err != nil {
 			return nil, err

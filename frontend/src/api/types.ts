@@ -75,20 +75,6 @@ export interface ServerCertificate {
   changed?: boolean;
 }
 
-/** Cause is a stable code with its parameters. It accompanies an English text, so that programs need not parse that text and pages can translate it. A client shows the text if the cause is absent or unknown. */
-export interface Cause {
-  /** stable; later releases add others */
-  code: string;
-  /** they depend on the code; times are in RFC 3339 format */
-  params?: Record<string, string>;
-}
-
-/** Notice is an English text with its cause. As an error, it passes the cause to the code that reports it. */
-export interface Notice {
-  text: string;
-  cause?: Cause;
-}
-
 /** ConfiguredCertificate is an X.509 certificate or a PGP key in a definition or a node's settings. */
 export interface ConfiguredCertificate {
   /** kind of the definition, or node */
@@ -376,7 +362,7 @@ export interface Problem {
   enrollment?: Enrollment;
   /** after a renewal that failed temporarily, the grant for the next attempt, if it has changed */
   grant?: string;
-  /** a code for the detail, if the desktop app cannot reach or manage the cluster, or a sign-in at an OAuth 2 provider fails */
+  /** the code and parameters of the detail, if it has them */
   diagnosis?: Cause;
 }
 
@@ -7485,6 +7471,14 @@ export interface Retention {
   run_days: number;
 }
 
+/** Cause is a stable code with its parameters. It accompanies an English text, so that programs need not parse that text and pages can translate it. A client shows the text if the cause is absent or unknown. */
+export interface Cause {
+  /** stable; later releases add others */
+  code: string;
+  /** they depend on the code; times are in RFC 3339 format */
+  params?: Record<string, string>;
+}
+
 /** Role is what an account may do; each includes the ones before it. */
 export type Role = "viewer" | "support" | "operator" | "developer" | "admin";
 
@@ -7496,6 +7490,14 @@ export interface Fault {
   message: string;
   /** set if clients handle the fault specially: "inapplicable", "undefined_variable" */
   code?: string;
+  /** of Message, if the catalog has it */
+  cause?: Cause;
+}
+
+/** Notice is an English text with its cause. As an error, it passes the cause to the code that reports it. */
+export interface Notice {
+  text: string;
+  cause?: Cause;
 }
 
 /** AuditHead is the end of the audit log. The zero value is that of an empty one. */

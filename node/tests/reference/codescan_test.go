@@ -57,7 +57,7 @@ func scanCodes(src *sources) map[string]*codeUse {
 					}
 				}
 			case *ast.CompositeLit:
-				if reasonLiterals(n) != nil {
+				if reasonLiterals(n, []string{reasonType, templateType}) != nil {
 					return false
 				}
 				note(fieldOf(n, "Code"), errorStatus(fieldOf(n, "Status")))
