@@ -3,5 +3,5 @@
 // suffers faults or is upgraded, restarted and restored. At the end that record is compared
 // with the cluster's state. The model test does the same for integrations and their partners.
 //
-// The package contains only tests. They require Linux and root; see docs/testing.md.
+// The package contains only tests. They require Linux and root; see docs/development/testing.md.
 package drill

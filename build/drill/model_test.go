@@ -15,7 +15,7 @@ const (
 )
 
 // Newer input wins and no insert is repeated, whatever happens to integrations, their partners
-// and the cluster. docs/testing.md says what a seed determines.
+// and the cluster. docs/development/testing.md says what a seed determines.
 func TestModel(t *testing.T) {
 	testkit.NoRerun(t)
 	testkit.Needs(t, testkit.Integration)

@@ -66,7 +66,7 @@ func TestImage(t *testing.T) {
 // composeEnvironments returns the environment of each service in the guide's Compose file.
 func composeEnvironments(t *testing.T) map[string][]string {
 	t.Helper()
-	guide, err := os.ReadFile("../../docs/guides/containers.md")
+	guide, err := os.ReadFile("../../docs/tasks/containers.md")
 	must(t, err)
 	var file struct {
 		Services map[string]struct{ Environment map[string]string }

@@ -156,23 +156,23 @@ func TestInputsOfRealSuites(t *testing.T) {
 	}{
 		"UI": {
 			inputs: inputs{ui: true},
-			has:    []string{"frontend/package-lock.json", "docs/testing.md", "LICENSE", "node/sdk/typescript/index.ts", "odb/shellword/testdata/windows.json"},
+			has:    []string{"frontend/package-lock.json", "docs/development/testing.md", "LICENSE", "node/sdk/typescript/index.ts", "odb/shellword/testdata/windows.json"},
 			lacks:  []string{connector},
 		},
 		"browser": {
 			inputs: *browser().inputs,
-			has:    []string{connector, "frontend/e2e/run.mjs", "docs/testing.md", "app/vault/vault.go", "build/released/3e6959c/mapper/csv.json", "build/testservers/npm.sh"},
+			has:    []string{connector, "frontend/e2e/run.mjs", "docs/development/testing.md", "app/vault/vault.go", "build/released/3e6959c/mapper/csv.json", "build/testservers/npm.sh"},
 			lacks:  []string{"odb/decode_test.go"},
 		},
 		"databases": {
 			inputs: inputs{packages: []string{"./odb/sqldb"}},
 			has:    []string{"go.sum", "odb/spec.go", "odb/sqldb/kind_test.go", "build/testservers/npm.sh", "build/plsql/check.js"},
-			lacks:  []string{connector, "docs/testing.md", "odb/decode_test.go"},
+			lacks:  []string{connector, "docs/development/testing.md", "odb/decode_test.go"},
 		},
 		"the node": {
 			inputs: inputs{binaries: []string{"./node/cmd/signalbox"}},
 			has:    []string{connector, "node/sdk/python/signalbox/operations.py", "node/sdk/typescript/index.ts"},
-			lacks:  []string{"docs/testing.md", "frontend/package.json"},
+			lacks:  []string{"docs/development/testing.md", "frontend/package.json"},
 		},
 	} {
 		used := files.closureOf(c.inputs).files

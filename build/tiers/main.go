@@ -3,7 +3,7 @@
 //	go run ./build/tiers unit|smoke|integration|chaos|bench [PATTERN]
 //
 // PATTERN is a regular expression that selects suites by name. The Makefile installs and builds
-// what a tier needs and then calls this command from the repository root. docs/testing.md describes the tiers.
+// what a tier needs and then calls this command from the repository root. docs/development/testing.md describes the tiers.
 package main
 
 import (

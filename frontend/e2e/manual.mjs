@@ -32,7 +32,7 @@ export default async function manual(kit) {
     await inView(kit, page, 'Find your way')
     await kit.until(() => page.getByRole('img', { name: 'The list of all clusters' }).evaluate((image) => image.naturalWidth > 0), 'the image is loaded')
     await page.getByRole('link', { name: 'Contents' }).click()
-    await page.locator('article a[href$="/operations/backup"]').first().click()
+    await page.locator('article a[href$="/tasks/backup"]').first().click()
     await heading('Backup and restore')
   })
   await step('a screen of a cluster links to its section', async () => {

@@ -68,7 +68,7 @@ func TestEndpointGuides(t *testing.T) {
 // Blocks without a language show expected output, in which … matches any text.
 func guideBlocks(t *testing.T, name, language string) string {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/guides/" + name)
+	page, err := os.ReadFile("../../docs/tasks/" + name)
 	if err != nil {
 		t.Fatal(err)
 	}

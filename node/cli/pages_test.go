@@ -30,7 +30,7 @@ func TestPages(t *testing.T) {
 			"Job nightly did not exist yet", "job sheep is paused until", "job sheep runs next at", "runs would be scheduled", "all jobs are paused",
 		},
 	} {
-		page, err := os.ReadFile("../../docs/guides/" + name)
+		page, err := os.ReadFile("../../docs/tasks/" + name)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -13,13 +13,13 @@ import (
 	"signalbox.internal/node/nodetest"
 )
 
-// The commands of docs/guides/services-in-go.md work as typed: a node with a service in Go is
+// The commands of docs/tasks/services-in-go.md work as typed: a node with a service in Go is
 // made, tested, built and started, and the service is called and has its channel.
 func TestServicesInGo(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	needPrograms(t, "bash", "curl")
-	page, err := os.ReadFile("../../docs/guides/services-in-go.md")
+	page, err := os.ReadFile("../../docs/tasks/services-in-go.md")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -189,7 +189,7 @@ func startReadingsFleet(t *testing.T, config nodetest.FleetConfig, brokerPort, a
 		group, err := first.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		return config.ODB != "replicated" || err == nil && group.Spare > 0
 	})
-	file := func(name string) string { return page(t, "docs/guides/mqtt.md", "cat > "+name+" <<'END'\n", "END\n") }
+	file := func(name string) string { return page(t, "docs/tasks/mqtt.md", "cat > "+name+" <<'END'\n", "END\n") }
 	code := api.NewPackage("readings", map[string][]byte{"main.ts": []byte(file("uplink.ts"))})
 	if _, err := first.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{code}})); err != nil {
 		t.Fatal(err)

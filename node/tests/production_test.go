@@ -110,8 +110,8 @@ func TestThreeBoxes(t *testing.T) {
 	t.Parallel()
 	s := testservers.Postgres(t)
 	dsn := url.URL{Scheme: "postgres", User: url.UserPassword(s.User, s.Password), Host: fmt.Sprintf("%s:%d", s.Host, s.Port), Path: s.Database}
-	setup := page(t, "docs/operations/clusters.md", "## Create a cluster with a database server", "\n## ")
-	joining := page(t, "docs/getting-started/three-nodes.md", "# ", "")
+	setup := page(t, "docs/tasks/clusters.md", "## Create a cluster with a database server", "\n## ")
+	joining := page(t, "docs/tasks/three-nodes.md", "# ", "")
 	blocks := [][]string{
 		manualBlock(t, setup, "signalbox init "),
 		manualBlock(t, joining, "signalbox token create "),

@@ -1,4 +1,4 @@
-// Follows each recipe of docs/guides/recipes.md, so a picture fails if its steps no longer complete an integration.
+// Follows each recipe of docs/tasks/recipes.md, so a picture fails if its steps no longer complete an integration.
 import { builderDriver } from '../builderdriver.mjs'
 import { belowPipeline } from './crop.mjs'
 

@@ -9,7 +9,7 @@ const kinds = Object.keys(en).flatMap((key) => /^kinds\.many\.(.+)/.exec(key)?.[
 
 it('Concepts defines a term for every screen of the sidebar and its tabs', async () => {
   const screens = groupsOf(admin, false, kinds).flatMap((group) => group.sections.flatMap((section) => section.entries.map((entry) => entry.title)))
-  const page = await loadPage('getting-started/concepts') ?? ''
+  const page = await loadPage('start/concepts') ?? ''
   const cells = [...page.matchAll(/<td>(.*?)<\/td>/g)].join()
   expect(screens).toEqual(expect.arrayContaining(['To do', 'Channels', 'Identity providers']))
   expect(screens.filter((title) => !cells.includes(`<strong>${title}</strong>`))).toEqual([])

@@ -17,13 +17,13 @@ function exists(address: string): boolean {
 it('every screen links to an existing page and anchor', () => {
   expect(places.filter((place) => !Object.hasOwn(clusterTopics, place.id))).toEqual([])
   expect([...Object.values(appTopics), ...Object.values(clusterTopics)].filter((topic) => !exists(manualHref(topic)))).toEqual([])
-  expect(['operations/nothing', 'operations/logs#nothing'].filter((topic) => exists(manualHref(topic)))).toEqual([])
+  expect(['tasks/nothing', 'tasks/logs#nothing'].filter((topic) => exists(manualHref(topic)))).toEqual([])
 })
 
 it.each([
-  ['#/', false, 'operations/desktop#find-your-way'],
-  ['#/c/x/nodes/node/node-1', true, 'operations/clusters'],
-  ['#/c/x/nodes', false, 'operations/access'],
+  ['#/', false, 'tasks/desktop#find-your-way'],
+  ['#/c/x/nodes/node/node-1', true, 'tasks/clusters'],
+  ['#/c/x/nodes', false, 'tasks/access'],
   ['#/c/x/d/channel/orders', true, 'reference/kinds#channel'],
   ['#/c/x/constructor', true, 'README'],
 ])('%s (signed in: %s) links to %s', (address, signedIn, topic) => {
@@ -37,15 +37,15 @@ it('every link between pages has a target', () => {
   expect(links.length).toBeGreaterThan(300)
   expect(links.filter(({ to }) => !exists(to))).toEqual([])
   expect(found(/<span title="([^"]*)"/g).filter(({ to }) => to.startsWith('docs/') || !existsSync(`../${to}`))).toEqual([])
-  expect(html.get('operations/desktop')).toMatch(/<img src="[^"]*home\.png"/)
+  expect(html.get('tasks/desktop')).toMatch(/<img src="[^"]*home\.png"/)
 })
 
 it('the upgrade page leads to the changelog, which leads back', () => {
-  expect(html.get('operations/upgrade')).toContain(`<a href="${manualHref('CHANGELOG')}">`)
-  expect(html.get('CHANGELOG')).toContain(`<a href="${manualHref('operations/upgrade')}">`)
+  expect(html.get('tasks/upgrade')).toContain(`<a href="${manualHref('CHANGELOG')}">`)
+  expect(html.get('CHANGELOG')).toContain(`<a href="${manualHref('tasks/upgrade')}">`)
 })
 
 it('links stay inside the cluster, and raw HTML is shown as text', () => {
-  const out = render('[a](logs.md#metrics) <b>b</b> [c](../../LICENSE)', 'docs/operations/health.md', 'x')
-  expect(out).toBe('<p><a href="#/c/x/manual/operations/logs?at=metrics">a</a> &#60;b&#62;b&#60;/b&#62; <span title="LICENSE">c</span></p>\n')
+  const out = render('[a](logs.md#metrics) <b>b</b> [c](../../LICENSE)', 'docs/tasks/health.md', 'x')
+  expect(out).toBe('<p><a href="#/c/x/manual/tasks/logs?at=metrics">a</a> &#60;b&#62;b&#60;/b&#62; <span title="LICENSE">c</span></p>\n')
 })

@@ -21,7 +21,7 @@ import (
 // guideBlock returns the guide's code block that starts with prefix.
 func guideBlock(t *testing.T, prefix string) string {
 	t.Helper()
-	guide, err := os.ReadFile("../../../docs/operations/relay.md")
+	guide, err := os.ReadFile("../../../docs/tasks/relay.md")
 	_, rest, found := strings.Cut(string(guide), "\n"+prefix)
 	if !found {
 		t.Fatalf("the guide has no block %q: %v", prefix, err)

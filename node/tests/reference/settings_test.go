@@ -34,5 +34,5 @@ func writeSettings(t *testing.T, p *page) {
 	p.heading(2, "Settings")
 	p.table([]string{"Key", "Default", "Description", "Variable and flag"}, rows)
 	p.heading(2, "Settings in backups")
-	p.paragraph("A [backup](../operations/backup.md) includes these settings if they differ from their defaults: " + codes(shared) + ".")
+	p.paragraph("A [backup](../tasks/backup.md) includes these settings if they differ from their defaults: " + codes(shared) + ".")
 }

@@ -7,7 +7,7 @@ const root = '../../../../'
 const sources = import.meta.glob<string>(['../../../../docs/**/*.md', '../../../../CHANGELOG.md', '../../../../node/sdk/typescript/README.md'], { query: '?raw', import: 'default' })
 const images = import.meta.glob<string>('../../../../docs/images/*', { query: '?url', import: 'default', eager: true })
 
-/** The page name of a path in the repository, such as `operations/logs`. */
+/** The page name of a path in the repository, such as `tasks/logs`. */
 const nameOf = (path: string) => path.replace(/^docs\/|\.md$/g, '')
 
 /** The path in the repository of each page, by name. */

@@ -33,7 +33,7 @@ function Overview({ cluster, query }: { cluster: Cluster; query: Route['query'] 
         {(all) => (all.length === 0 ? (
           <Blank icon={ListChecks} title={t('workflows.empty')}>
             <p className="quiet">{t('workflows.empty.help')}</p>
-            {create} <Button variant="default" component="a" href={manualHref('guides/workflows', cluster.id)}>{t('workflows.guide')}</Button>
+            {create} <Button variant="default" component="a" href={manualHref('tasks/workflows', cluster.id)}>{t('workflows.guide')}</Button>
           </Blank>
         ) : (
           <>

@@ -90,7 +90,7 @@ export function ChannelSamples({ cluster, channel, named, enable }: ChannelProps
       <summary>{n > 0 ? t('rehearsal.samples.on', { n }) : t('rehearsal.samples.off')}{named && ` (${channel})`}</summary>
       {open && (
         <>
-          <p className="small">{t('rehearsal.help')} <a href={manualHref('guides/rehearsals', cluster.id)}>{t('rehearsal.manual')}</a></p>
+          <p className="small">{t('rehearsal.help')} <a href={manualHref('tasks/rehearsals', cluster.id)}>{t('rehearsal.manual')}</a></p>
           {content === 'none' && <p className="small">{t('rehearsal.reason.no_content')}</p>}
           {content !== 'none' && n === 0 && <SamplesOffer cluster={cluster} channels={[channel]} enable={enable} />}
           {n > 0 && <Storage cluster={cluster} n={n} />}

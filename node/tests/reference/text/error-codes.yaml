@@ -2,7 +2,7 @@
 # in the sources is missing here, or if a code listed here no longer exists. After editing, run: make docs
 
 - title: HTTP channels
-  intro: Clients of an [HTTP channel](../guides/http-channels.md#errors) can receive these codes, as well as those in the next two sections and any error that the service does not catch.
+  intro: Clients of an [HTTP channel](../tasks/http-channels.md#errors) can receive these codes, as well as those in the next two sections and any error that the service does not catch.
   codes:
     - code: address_not_permitted
       status: [403]
@@ -126,7 +126,7 @@
       meaning: The attempt did nothing, because the service or the ODB is unavailable. Repeat it later.
 
 - title: Load balancer
-  intro: The [load balancer](../guides/balancer.md) on the traffic port returns these codes.
+  intro: The [load balancer](../tasks/balancer.md) on the traffic port returns these codes.
   codes:
     - code: busy
       status: [503]
@@ -192,7 +192,7 @@
   codes:
     - code: blob_not_found
       status: [500]
-      meaning: The service used a [blob](../guides/binary-data.md) that it had released, or one from another call.
+      meaning: The service used a [blob](../tasks/binary-data.md) that it had released, or one from another call.
     - code: blob_unreadable
       status: [500]
       meaning: The file behind a blob was truncated or became unavailable during the call.
@@ -225,7 +225,7 @@
       meaning: The Python worker process crashed, exited or could not load its package. The call may have run in part and is not repeated. The next call starts a new worker.
     - code: pgp_invalid
       status: [400]
-      meaning: A file or blob is not a [PGP](../guides/pgp.md) message, is truncated or modified, or has other data after the message.
+      meaning: A file or blob is not a [PGP](../tasks/pgp.md) message, is truncated or modified, or has other data after the message.
     - code: pgp_key
       status: [500]
       meaning: A security definition that is named as a PGP key is missing, disabled or cannot be loaded, or has no valid key for the operation.
@@ -267,17 +267,17 @@
       meaning: An integration's run waits for the decision about [rows that may have been inserted](records.md#unconfirmed-commits).
     - code: removal_unconfirmed
       status: [409]
-      meaning: A [mirror](../guides/mirror.md#confirm-a-removal) waits for a decision in To do before it removes rows.
+      meaning: A [mirror](../tasks/mirror.md#confirm-a-removal) waits for a decision in To do before it removes rows.
 
 - title: Outgoing connections
-  intro: Services receive these codes from [HTTP](../guides/rest-apis.md), [SQL](../guides/sql.md) and [file](../guides/files.md) operations. The status is what a channel returns if the service does not catch the error.
+  intro: Services receive these codes from [HTTP](../tasks/rest-apis.md), [SQL](../tasks/sql.md) and [file](../tasks/files.md) operations. The status is what a channel returns if the service does not catch the error.
   codes:
     - code: address_not_allowed
       status: [500]
-      meaning: The [address guard](../operations/security.md#address-guard) blocked the destination. If it is legitimate, add its network to the connection's `allow` field.
+      meaning: The [address guard](../tasks/security.md#address-guard) blocked the destination. If it is legitimate, add its network to the connection's `allow` field.
     - code: file_failed
       status: [500, 400, 403, 410]
-      meaning: A file operation failed. `details.reason` is `not_found`, `exists`, `not_allowed` or `failed`. A file channel records status 403 if the node has no permission to read an incoming file, 400 if a changed HL7 file has unresolved skipped messages, a file [may be a copy of an interrupted one](../guides/files.md#copied-folders) or a rehearsed channel would not pick up the file, and 410 if the file disappeared before it was read completely.
+      meaning: A file operation failed. `details.reason` is `not_found`, `exists`, `not_allowed` or `failed`. A file channel records status 403 if the node has no permission to read an incoming file, 400 if a changed HL7 file has unresolved skipped messages, a file [may be a copy of an interrupted one](../tasks/files.md#copied-folders) or a rehearsed channel would not pick up the file, and 410 if the file disappeared before it was read completely.
     - code: outgoing_down
       status: [503]
       meaning: The operation was not attempted, for example because the connection is disabled, its circuit breaker is open or the node is stopping. It is safe to retry.
@@ -295,10 +295,10 @@
       meaning: No outgoing connection of the required type has this name.
     - code: sql_failed
       status: [500]
-      meaning: The database rejected the statement, or its result cannot be read. For a constraint violation, `details.constraint` is `unique`, `foreign_key`, `not_null` or `check`. `details.reason` is set if an earlier error aborted the [transaction](../guides/sql.md#transaction-rules), or if waiting for a connection would deadlock.
+      meaning: The database rejected the statement, or its result cannot be read. For a constraint violation, `details.constraint` is `unique`, `foreign_key`, `not_null` or `check`. `details.reason` is set if an earlier error aborted the [transaction](../tasks/sql.md#transaction-rules), or if waiting for a connection would deadlock.
 
 - title: Shared state
-  intro: Services receive these codes from the [key/value store, caches, dictionaries, locks and idempotent operations](../guides/state.md). The status is what a channel returns if the service does not catch the error.
+  intro: Services receive these codes from the [key/value store, caches, dictionaries, locks and idempotent operations](../tasks/state.md). The status is what a channel returns if the service does not catch the error.
   codes:
     - code: cache.not_found
       status: [500]
@@ -314,10 +314,10 @@
       meaning: The dictionary has no system with this name.
     - code: variable.not_found
       status: [500]
-      meaning: No [variable](../guides/variables.md) has this name. Create one with `signalbox set variable NAME value=VALUE`.
+      meaning: No [variable](../tasks/variables.md) has this name. Create one with `signalbox set variable NAME value=VALUE`.
     - code: secret.not_found
       status: [500]
-      meaning: No [secret](../guides/secrets.md) has this name.
+      meaning: No [secret](../tasks/secrets.md) has this name.
     - code: secret.denied
       status: [500]
       meaning: The secret does not list the service's package, it is not readable, or the call is a trial.
@@ -326,7 +326,7 @@
       meaning: This node cannot read the secret's value, for example because its file or environment variable is missing.
     - code: topic.full
       status: [503]
-      meaning: A subscription of the [topic](../guides/topics.md), or the asynchronous channel, has reached `topic.max_messages` or `topic.max_bytes`, or the ODB's [disk is nearly full](../operations/maintenance.md#disk-space). The message was not stored for any subscription. `signalbox topics` shows the backlogs.
+      meaning: A subscription of the [topic](../tasks/topics.md), or the asynchronous channel, has reached `topic.max_messages` or `topic.max_bytes`, or the ODB's [disk is nearly full](../tasks/maintenance.md#disk-space). The message was not stored for any subscription. `signalbox topics` shows the backlogs.
     - code: topic.no_subscription
       status: [503]
       meaning: No channel subscribes to the topic, so the message was not stored. The admin API returns this code with status 404.
@@ -533,7 +533,7 @@
       meaning: The connection of a backup schedule cannot list or read its files. `detail` has the cause.
     - code: forbidden
       status: [403]
-      meaning: The request is not permitted, usually because the caller's [role](../operations/security.md#roles) is insufficient.
+      meaning: The request is not permitted, usually because the caller's [role](../tasks/security.md#roles) is insufficient.
     - code: internal
       status: [500]
       meaning: An unexpected error occurred. Search the node's log for the correlation ID.
@@ -560,7 +560,7 @@
       meaning: The account must set up a second factor. Repeat the sign-in with the `ticket` from `enrollment` and a `code` of its key.
     - code: send_file_exists
       status: [409]
-      meaning: The channel's folder already has a file with the name of the one that was [sent](../guides/send.md).
+      meaning: The channel's folder already has a file with the name of the one that was [sent](../tasks/send.md).
     - code: send_file_name
       status: [422]
       meaning: The name of the sent file is invalid, or the channel would not read it.
@@ -611,7 +611,7 @@
     - code: shared_line
       meaning: 'In the `errors` of an invalid definition: in a cluster, a Modbus RTU connection must set `modbus.serial.node`.'
     - code: secret_in_variable
-      meaning: 'In the `errors` of an invalid definition: the prefix `secret:` does not encrypt a variable. Use a [secret](../guides/secrets.md).'
+      meaning: 'In the `errors` of an invalid definition: the prefix `secret:` does not encrypt a variable. Use a [secret](../tasks/secrets.md).'
     - code: unenforced_claim
       meaning: 'In the `errors` of an invalid definition: `params` requests `acr_values` or `max_age`, but nothing enforces it. Set `required_claims.acr` or `max_age`.'
     - code: inapplicable
@@ -621,16 +621,16 @@
     - code: secret_missing
       meaning: 'In the `errors` of an invalid definition: the field has the placeholder `sealed:existing`, but the cluster has no secret there. Set the secret first.'
     - code: undefined_variable
-      meaning: 'In the `errors` of an invalid definition: the field is bound to a [variable](../guides/variables.md) that does not exist. Create the variable first.'
+      meaning: 'In the `errors` of an invalid definition: the field is bound to a [variable](../tasks/variables.md) that does not exist. Create the variable first.'
 
     - code: odb
-      meaning: A node has rejoined a [rescued cluster](../operations/recovery.md) with messages or changes that need a review.
+      meaning: A node has rejoined a [rescued cluster](../tasks/recovery.md) with messages or changes that need a review.
     - code: invalid_record
       status: [422]
       meaning: An integration has rejected its input as a whole.
     - code: removal_failed
       status: [409]
-      meaning: A foreign key or trigger protects a row that a [mirror](../guides/mirror.md) would remove, so no row was removed.
+      meaning: A foreign key or trigger protects a row that a [mirror](../tasks/mirror.md) would remove, so no row was removed.
     - code: held_back
       status: [422]
       meaning: A retry or resend has held back [outdated records](records.md#outdated-records), or a request whose [identical copy](records.md#retries-by-the-sender) has or may have been delivered. Discard the message, or resend it with `--overwrite-newer`.
@@ -642,7 +642,7 @@
     - code: runs_parked
       meaning: The [cause](causes.md) of the finding about parked workflow runs.
 - title: Merge plans
-  intro: The plan of a [merge or revert](../guides/projects.md) lists these codes in `risks` and `errors`. An error prevents applying it.
+  intro: The plan of a [merge or revert](../tasks/projects.md) lists these codes in `risks` and `errors`. An error prevents applying it.
   codes:
     - code: backlog
       meaning: 'Risk: a channel stops consuming its stored messages.'
@@ -672,7 +672,7 @@
       meaning: 'Error: an answer or selection names something that is not part of the merge.'
 
 - title: Web console and desktop app
-  intro: The web console and the [desktop app](../operations/desktop.md) add these codes and statuses to those of the admin API.
+  intro: The web console and the [desktop app](../tasks/desktop.md) add these codes and statuses to those of the admin API.
   codes:
     - code: confirmation_required
       status: [428]
@@ -697,7 +697,7 @@
       meaning: You are not signed in to the cluster.
     - code: unsupported_release
       status: [403]
-      meaning: The cluster's release is [too old for the app](../operations/desktop.md#supported-releases), or the chosen binary skips a release. Upgrade the cluster to the release that the app names.
+      meaning: The cluster's release is [too old for the app](../tasks/desktop.md#supported-releases), or the chosen binary skips a release. Upgrade the cluster to the release that the app names.
     - code: unavailable
       status: [409]
       meaning: A file dialog is already open, or a local file cannot be saved.
@@ -719,7 +719,7 @@
   codes:
     - code: channel_stopped
       status: [503]
-      meaning: A TCP or device channel [stopped](../guides/hl7.md#senders-that-expect-no-reply) before it could process a message that the sender will not repeat. Resend it.
+      meaning: A TCP or device channel [stopped](../tasks/hl7.md#senders-that-expect-no-reply) before it could process a message that the sender will not repeat. Resend it.
     - code: record_rejected
       status: [422]
       meaning: An integration [rejected this record](records.md#rejected-records) and processed the others. Correct, resend or discard it.
@@ -734,14 +734,14 @@
       meaning: An integration stopped after more than 10,000 rejected records. Correct the cause, then resend the message and its rejected records.
     - code: delivery_limit
       status: [503]
-      meaning: The message became a dead letter because its queue was about to drop it at the [delivery limit](../guides/amqp.md#delivery-guarantees). Resend it.
+      meaning: The message became a dead letter because its queue was about to drop it at the [delivery limit](../tasks/amqp.md#delivery-guarantees). Resend it.
     - code: not_taken
       status: [503]
       meaning: 'In a trace: a node did not accept a request that was forwarded to it.'
     - code: service_error
       meaning: 'In `signalbox_refused_total`: a channel returned an error whose code is not counted separately, such as a service''s own code.'
 - title: Rescue risks
-  intro: The preview of a [rescue](../operations/recovery.md) lists these codes in `risks`.
+  intro: The preview of a [rescue](../tasks/recovery.md) lists these codes in `risks`.
   codes:
     - code: changes
       meaning: Configuration changes that only the lost hosts stored are discarded.
@@ -802,7 +802,7 @@
     - code: workflow.unsettled
       meaning: The run was closed although the step may have happened.
 - title: Samples of integrations
-  intro: The [builder](../guides/builder.md) reports these codes when it analyzes a sample.
+  intro: The [builder](../tasks/builder.md) reports these codes when it analyzes a sample.
   codes:
     - code: ambiguous_column
       meaning: The columns have different notations, and this one does not show its own. Set its `read` in `source.fields`.

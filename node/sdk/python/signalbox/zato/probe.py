@@ -162,7 +162,7 @@ class Probe:
                 return self._setting(chain, i - 1)
             if not isinstance(step, str) and isinstance(step[0], frozenset):
                 unused = ignored.keywords(owner, value, step[0])
-                return (f"{_shown(chain[:-1])} ignores {', '.join(unused)}; see docs/guides/zato.md", "") if unused else None
+                return (f"{_shown(chain[:-1])} ignores {', '.join(unused)}; see docs/tasks/zato.md", "") if unused else None
             if step == (_CLIENT,):
                 if not isinstance(value, soap.Connection):
                     return None

@@ -4,7 +4,7 @@ from typing import Any, NoReturn
 
 
 def explain(name: str) -> str:
-    return f"{name} is not supported in Signalbox; see docs/guides/zato.md"
+    return f"{name} is not supported in Signalbox; see docs/tasks/zato.md"
 
 
 def fail(name: str) -> NoReturn:
