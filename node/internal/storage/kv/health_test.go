@@ -23,13 +23,13 @@ const login = `"user":"signalbox","password":{"ref":"env:PASSWORD"}`
 // documentedUser returns the server arguments for the ACL user that the manual recommends.
 func documentedUser(t *testing.T) []string {
 	t.Helper()
-	manual, err := os.ReadFile("../../../../docs/tasks/shared-redis.md")
+	manual, err := os.ReadFile("../../../../docs/tasks/external-redis.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	rules := regexp.MustCompile("ACL SETUSER (signalbox [^`\n]+)").FindSubmatch(manual)
 	if rules == nil {
-		t.Fatal("docs/tasks/shared-redis.md has no ACL SETUSER")
+		t.Fatal("docs/tasks/external-redis.md has no ACL SETUSER")
 	}
 	return strings.Fields("--user " + strings.NewReplacer("~signalbox:", "~test:", "PASSWORD", "s3cret").Replace(string(rules[1])))
 }
