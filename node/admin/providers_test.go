@@ -28,7 +28,7 @@ const consoleRedirect = "https://console.example:8183/oidc/callback"
 // applyRecipe applies a definition from the manual, with the mock as its issuer.
 func (m *mockProvider) applyRecipe(heading string) {
 	m.t.Helper()
-	page := must2(os.ReadFile("../../docs/tasks/identity-providers.md"))(m.t)
+	page := must2(os.ReadFile("../../docs/reference/identity-providers.md"))(m.t)
 	text := regexp.MustCompile("(?s)## " + heading + "\n.*?```yaml\n(.*?)```").FindStringSubmatch(string(page))[1]
 	text = regexp.MustCompile("issuer: .*").ReplaceAllString(text, "issuer: "+m.url+"\n  allow: [127.0.0.1]\n  console_urls: ['https://console.example:8183']")
 	text = strings.NewReplacer("CLIENT_ID", "signalbox", "CLIENT_SECRET", "client-s3cret").Replace(text)

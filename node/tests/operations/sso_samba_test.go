@@ -63,7 +63,7 @@ func TestActiveDirectoryRecipe(t *testing.T) {
 	add("team", map[string][]string{"objectClass": {"group"}, "member": {dn("ann")}})
 	add("esb-admins", map[string][]string{"objectClass": {"group"}, "member": {dn("team")}})
 
-	page := kittest.Must(os.ReadFile("../../../docs/tasks/identity-providers.md"))(t)
+	page := kittest.Must(os.ReadFile("../../../docs/reference/identity-providers.md"))(t)
 	recipe := regexp.MustCompile("(?s)## Active Directory\n.*?```yaml\n(.*?)```").FindStringSubmatch(string(page))[1]
 	n := nodetest.Start(t, nodetest.Options{})
 	n.Apply(fmt.Sprintf(`{kind: outgoing, name: directory, spec: {type: ldap, host: 127.0.0.1, port: %d, allow: [127.0.0.1], username: reader@example.test,
