@@ -400,7 +400,7 @@ def busy(ctx):
 func TestPythonXMLRecipe(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	guide, err := os.ReadFile("../../docs/tasks/services-in-python.md")
+	guide, err := os.ReadFile("../../docs/reference/python.md")
 	code := regexp.MustCompile("(?s)with lxml\n.*?```python\n(.*?)```").FindSubmatch(guide)
 	if code == nil {
 		t.Fatalf("the guide has no recipe: %v", err)

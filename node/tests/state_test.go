@@ -46,10 +46,10 @@ func TestSharedState(t *testing.T) {
 
 var codeBlock = regexp.MustCompile("(?s)```(ts|yaml)\n(.*?)```")
 
-// The examples of docs/tasks/state.md run as they stand there.
+// The examples of docs/reference/state.md run as they stand there.
 func TestStateManual(t *testing.T) {
 	t.Parallel()
-	manual, err := os.ReadFile(filepath.Join("..", "..", "docs", "tasks", "state.md"))
+	manual, err := os.ReadFile(filepath.Join("..", "..", "docs", "reference", "state.md"))
 	if err != nil {
 		t.Fatal(err)
 	}
