@@ -50,7 +50,7 @@ func TestEndpointGuides(t *testing.T) {
 		"http://127.0.0.1:11224", regexp.MustCompile(`http://[0-9.:]+`).FindString(string(partner.Spec)),
 		"port=5432", "port="+strconv.Itoa(postgres.Port),
 	)
-	for _, name := range []string{"services.md", "http-channels.md", "rest-apis.md", "sql.md"} {
+	for _, name := range []string{"services.md", "http-channels.md", "http-authentication.md", "../reference/http-channels.md", "rest-apis.md", "sql.md"} {
 		out := typed(t, dir, here.Replace(guideBlocks(t, name, "sh")))
 		rest := out
 		for line := range strings.Lines(guideBlocks(t, name, "")) {
@@ -89,7 +89,7 @@ func TestIntegrationCodeGuide(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	needPrograms(t, "bash")
-	commands := guideBlocks(t, "integration-code.md", "sh")
+	commands := guideBlocks(t, "integration-code.md", "sh") + guideBlocks(t, "../reference/integration-code.md", "sh")
 	out := typed(t, t.TempDir(), commands)
 	if got, want := strings.Count(out, " passed"), strings.Count(commands, "\ntest("); got != want {
 		t.Errorf("%d of %d examples have passed:\n%s", got, want, out)
