@@ -6,8 +6,8 @@ func TestTablesGuide(t *testing.T) { runGuideThen(t, "tables.md", "") }
 
 func TestSpreadsheetsGuide(t *testing.T) { runGuideThen(t, "spreadsheets.md", "") }
 
-func TestZatoPubSubGuide(t *testing.T) { runGuideThen(t, "zato-pubsub.md", "") }
+func TestZatoPubSubGuide(t *testing.T) { runGuideThen(t, "../reference/zato-pubsub.md", "") }
 
-func TestMCPGuide(t *testing.T) { runGuideThen(t, "mcp.md", "") }
+func TestMCPGuide(t *testing.T) { runGuideThen(t, "../reference/mcp.md", "") }
 
 func TestSecretsGuide(t *testing.T) { runGuideThen(t, "secrets.md", "") }
