@@ -46,5 +46,5 @@ func demoGuide(t *testing.T, name string, replace ...string) {
 func TestDeliveryGuide(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	demoGuide(t, "delivery.md", "127.0.0.1:9 ", testkit.Address(t)+" ")
+	demoGuide(t, "remote-outages.md", "127.0.0.1:9 ", testkit.Address(t)+" ")
 }

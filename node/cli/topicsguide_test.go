@@ -22,9 +22,12 @@ func TestTopicsGuide(t *testing.T) {
 	dir := t.TempDir()
 	p := nodetest.Up(t, binary, filepath.Join(dir, "signalbox-data"))
 	here := strings.NewReplacer("http://127.0.0.1:11223", p.Traffic)
-	out := typed(t, dir, here.Replace(guideBlocks(t, "topics.md", "sh")))
+	blocks := func(language string) string {
+		return guideBlocks(t, "topics.md", language) + guideBlocks(t, "async-requests.md", language) + guideBlocks(t, "../reference/topics.md", language)
+	}
+	out := typed(t, dir, here.Replace(blocks("sh")))
 	rest := out
-	for line := range strings.Lines(guideBlocks(t, "topics.md", "")) {
+	for line := range strings.Lines(blocks("")) {
 		want := strings.TrimSpace(line)
 		at := regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(want), "…", ".*")).FindStringIndex(rest)
 		if at == nil {
