@@ -20,8 +20,8 @@ func TestWorkflowsGuide(t *testing.T) {
 	}
 	dir := t.TempDir()
 	nodetest.Up(t, binary, filepath.Join(dir, "signalbox-data"))
-	out := typed(t, dir, guideBlocks(t, "workflows.md", "sh"))
-	out += typed(t, dir, guideBlocks(t, "workflow-patterns.md", "sh"))
+	out := typed(t, dir, guideBlocks(t, "workflows.md", "sh")+guideBlocks(t, "../reference/workflows.md", "sh")+guideBlocks(t, "workflow-changes.md", "sh"))
+	out += typed(t, dir, guideBlocks(t, "../reference/workflow-patterns.md", "sh"))
 	for _, want := range []string{`"started":true`, `"charged":`, "2 passed", "3 passed", `["paid A","paid B"]`} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the output lacks %s:\n%s", want, out)
