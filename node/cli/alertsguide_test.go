@@ -48,7 +48,7 @@ func TestAlertsGuide(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const page = "alerts.md"
+	const page = "../reference/alerts.md"
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "notifiers.yaml"), []byte(guideBlocks(t, page, "yaml")), 0o600); err != nil {
 		t.Fatal(err)

@@ -33,7 +33,7 @@ func TestDemoIsHealthy(t *testing.T) {
 func TestDocumentedRules(t *testing.T) {
 	n := startHealthNode(t, nodetest.Options{})
 	singular := strings.NewReplacer(" 1 messages", " 1 message", " 1 runs", " 1 run")
-	page := kittest.Read(t, "../../../docs/tasks/health.md")
+	page := kittest.Read(t, "../../../docs/reference/health.md")
 	for _, r := range kittest.Must(n.API.Call(t.Context(), alertapi.ListAlertRules, wire.None{}))(t).Items {
 		threshold, delay := "", odb.Duration(r.ForSeconds*float64(time.Second)).String()
 		if r.Threshold > 0 {
