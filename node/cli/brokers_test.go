@@ -14,7 +14,7 @@ func TestAMQPGuide(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos) // RabbitMQ is slow to start, and package amqp tests the same operations
 	t.Parallel()
 	r := testservers.RabbitMQ(t)
-	followConnectionGuide(t, "amqp.md", "5672", strconv.Itoa(r.Port), "username=guest", "username="+r.User, "password=guest", "password="+r.Password)
+	followConnectionGuide(t, "../reference/connections/amqp.md", "5672", strconv.Itoa(r.Port), "username=guest", "username="+r.User, "password=guest", "password="+r.Password)
 }
 
 func TestKafkaGuide(t *testing.T) {
@@ -25,5 +25,5 @@ func TestKafkaGuide(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(cluster.Close)
-	followConnectionGuide(t, "kafka.md", "127.0.0.1:9092", cluster.ListenAddrs()[0])
+	followConnectionGuide(t, "../reference/connections/kafka.md", "127.0.0.1:9092", cluster.ListenAddrs()[0])
 }

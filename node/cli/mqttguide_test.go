@@ -23,7 +23,8 @@ func TestMQTTGuide(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	broker := testservers.Mosquitto(t, nil, guideBlocks(t, "mqtt.md", "ini"))
+	const example, forwarding = "../reference/connections/mqtt.md", "mqtt-forwarding.md"
+	broker := testservers.Mosquitto(t, nil, guideBlocks(t, forwarding, "ini"))
 	var received testkit.Buffer
 	api := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { _, _ = io.Copy(&received, r.Body) }))
 	t.Cleanup(api.Close)
@@ -31,7 +32,8 @@ func TestMQTTGuide(t *testing.T) {
 	nodetest.Up(t, binary, filepath.Join(dir, "signalbox-data"))
 
 	here := strings.NewReplacer("1883", strconv.Itoa(broker.Port), "http://127.0.0.1:8080", api.URL)
-	if out, want := typed(t, dir, here.Replace(guideBlocks(t, "mqtt.md", "sh"))), guideBlocks(t, "mqtt.md", ""); !strings.Contains(out, want) {
+	commands := guideBlocks(t, example, "sh") + guideBlocks(t, forwarding, "sh")
+	if out, want := typed(t, dir, here.Replace(commands)), guideBlocks(t, example, ""); !strings.Contains(out, want) {
 		t.Errorf("the output lacks %s:\n%s", want, out)
 	}
 	testkit.Eventually(t, "the API receives the reading", func() bool {

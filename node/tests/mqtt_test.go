@@ -189,13 +189,14 @@ func startReadingsFleet(t *testing.T, config nodetest.FleetConfig, brokerPort, a
 		group, err := first.Call(t.Context(), placementapi.ShowODBGroup, wire.None{})
 		return config.ODB != "replicated" || err == nil && group.Spare > 0
 	})
-	file := func(name string) string { return page(t, "docs/tasks/mqtt.md", "cat > "+name+" <<'END'\n", "END\n") }
-	code := api.NewPackage("readings", map[string][]byte{"main.ts": []byte(file("uplink.ts"))})
+	const example, forwarding = "docs/reference/connections/mqtt.md", "docs/tasks/mqtt-forwarding.md"
+	file := func(path, name string) string { return page(t, path, "cat > "+name+" <<'END'\n", "END\n") }
+	code := api.NewPackage("readings", map[string][]byte{"main.ts": []byte(file(forwarding, "uplink.ts"))})
 	if _, err := first.Call(t.Context(), serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: []api.Package{code}})); err != nil {
 		t.Fatal(err)
 	}
-	connection, _, _ := strings.Cut(file("sensors.yaml"), "---")
-	yaml := strings.NewReplacer("1883", strconv.Itoa(brokerPort), "8080", strconv.Itoa(apiPort)).Replace(connection + "---\n" + file("readings.yaml"))
+	connection, _, _ := strings.Cut(file(example, "sensors.yaml"), "---")
+	yaml := strings.NewReplacer("1883", strconv.Itoa(brokerPort), "8080", strconv.Itoa(apiPort)).Replace(connection + "---\n" + file(forwarding, "readings.yaml"))
 	if _, err := first.Call(t.Context(), projectapi.Apply, wire.WithBody(projectapi.ApplyRequest{Documents: []projectapi.Document{{Name: "readings.yaml", Text: yaml}}})); err != nil {
 		t.Fatal(err)
 	}
