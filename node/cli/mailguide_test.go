@@ -20,7 +20,7 @@ func TestMailGuide(t *testing.T) {
 		}
 		return mailbox.Append("INBOX", m.Raw)
 	}})
-	followConnectionGuide(t, "mail.md", "2525", strconv.Itoa(server.Port), "1143", strconv.Itoa(mailbox.Server.Port), "change-me", mailbox.Server.Password)
+	followConnectionGuide(t, "../reference/connections/mail.md", "2525", strconv.Itoa(server.Port), "1143", strconv.Itoa(mailbox.Server.Port), "change-me", mailbox.Server.Password)
 	testkit.Eventually(t, "the mail has moved to Done", func() bool { n, _ := mailbox.Count("Done"); return n == 1 })
 
 	raw := server.Received()[1].Raw
