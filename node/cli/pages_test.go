@@ -24,7 +24,7 @@ func TestPages(t *testing.T) {
 	dir := t.TempDir()
 	nodetest.Up(t, binary, filepath.Join(dir, "signalbox-data"), "--demo")
 	for name, answers := range map[string][]string{
-		"files.md": {`{"orders":2,"total":"39.80"}`},
+		"../reference/connections/folder.md": {`{"orders":2,"total":"39.80"}`},
 		"scheduler.md": {
 			"2035-03-24 02:30:00 +01:00", "2035-03-25 03:00:00 +02:00  clocks go forward: 02:30 does not exist, so the run moves to 03:00", `{"counted":1000,`,
 			"Job nightly did not exist yet", "job sheep is paused until", "job sheep runs next at", "runs would be scheduled", "all jobs are paused",

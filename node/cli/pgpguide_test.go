@@ -10,5 +10,5 @@ import (
 func TestPGPGuide(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	followConnectionGuide(t, "pgp.md", "$(mktemp -d)", pgptest.New(t).Home)
+	followConnectionGuide(t, "../reference/pgp.md", "$(mktemp -d)", pgptest.New(t).Home)
 }

@@ -23,7 +23,7 @@ func TestRemoteFilesGuide(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	followConnectionGuide(t, "remote-files.md", "10.0.0.0/8", "127.0.0.0/8",
+	followConnectionGuide(t, "../reference/connections/file-servers.md", "10.0.0.0/8", "127.0.0.0/8",
 		"sftp.example.com port=22 username=orders", fmt.Sprintf("%s port=%d username=%s", sftp.Host, sftp.Port, sftp.User),
 		"partner.key", sftp.KeyFile, "=/out", "="+sftp.Root, "SHA256:FINGERPRINT", sftp.Fingerprints["ed25519"],
 		"ftp.example.com, port: 21, username: orders", fmt.Sprintf("%s, port: %d, username: %s", ftp.Host, ftp.Port, ftp.User),

@@ -2,9 +2,9 @@ package cli_test
 
 import "testing"
 
-func TestTablesGuide(t *testing.T) { runGuideThen(t, "tables.md", "") }
+func TestTablesGuide(t *testing.T) { runGuideThen(t, "../reference/csv.md", "") }
 
-func TestSpreadsheetsGuide(t *testing.T) { runGuideThen(t, "spreadsheets.md", "") }
+func TestSpreadsheetsGuide(t *testing.T) { runGuideThen(t, "../reference/spreadsheets.md", "") }
 
 func TestZatoPubSubGuide(t *testing.T) { runGuideThen(t, "../reference/zato-pubsub.md", "") }
 
