@@ -35,7 +35,7 @@ func TestOAuthGuide(t *testing.T) {
 		"token_url=https://login.shop.example", "token_allow=127.0.0.1 token_url="+server.URL,
 		"url=https://api.shop.example", "allow=127.0.0.1 url="+server.URL,
 		"http://10.0.0.8:3128", server.URL, "10.0.0.8", "127.0.0.1",
-	).Replace(guideBlocks(t, "oauth.md", "sh")))
+	).Replace(guideBlocks(t, "../reference/oauth.md", "sh")))
 	for _, want := range []string{
 		"client_credentials", "refresh_token", "password", "urn:ietf:params:oauth:grant-type:jwt-bearer",
 		"client_credentialsurn:ietf:params:oauth:client-assertion-type:jwt-bearer", "Basic c2lnbmFsYm94OmNoYW5nZS1tZQ==",

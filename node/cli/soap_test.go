@@ -37,7 +37,7 @@ func runGuideThen(t *testing.T, name, more string) string {
 }
 
 func TestSOAPGuide(t *testing.T) {
-	out := runGuideThen(t, "soap.md", `
+	out := runGuideThen(t, "../reference/connections/soap.md", `
 signalbox set channel stock soap.operations.0.name=Reserve soap.operations.0.service=stock.reserve
 sed 's|"stock.xsd"|"https://erp.example/Stock?xsd=1"|' stock.wsdl > remote.wsdl
 printf 'kind: outgoing\nname: other\nspec:\n  url: http://127.0.0.1:11223/stock\n  ping_every: 0s\n' > other.yaml

@@ -10,5 +10,5 @@ func TestWebSocketGuide(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
 	needPrograms(t, "node")
-	demoGuide(t, "websocket.md")
+	demoGuide(t, "../reference/connections/websocket.md")
 }
