@@ -19,7 +19,7 @@ import (
 func TestSQLSourcesGuide(t *testing.T) {
 	testkit.Needs(t, testkit.Integration)
 	t.Parallel()
-	followConnectionGuide(t, "sql-sources.md")
+	followConnectionGuide(t, "../reference/sql-channels.md")
 }
 
 func TestSQLServerGuide(t *testing.T) {
@@ -31,18 +31,18 @@ func TestSQLServerGuide(t *testing.T) {
 	if err := os.WriteFile(ca, []byte(cert.Cert), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	followConnectionGuide(t, "sql-server.md", "host=db.corp.example", fmt.Sprint("host=127.0.0.1 port=", server.Port), "10.20.0.0/16", "127.0.0.1", "corp-ca.pem", ca)
+	followConnectionGuide(t, "../reference/connections/sql-server.md", "host=db.corp.example", fmt.Sprint("host=127.0.0.1 port=", server.Port), "10.20.0.0/16", "127.0.0.1", "corp-ca.pem", ca)
 }
 
 func TestRedisGuide(t *testing.T) {
 	t.Parallel()
-	followConnectionGuide(t, "redis.md", "port: 6379", fmt.Sprint("port: ", testservers.Redis(t).Port))
+	followConnectionGuide(t, "../reference/connections/redis.md", "port: 6379", fmt.Sprint("port: ", testservers.Redis(t).Port))
 }
 
 func TestLDAPGuide(t *testing.T) {
 	t.Parallel()
 	s := testservers.Slapd(t, "", "")
-	followConnectionGuide(t, "ldap.md", "port=389", fmt.Sprint("port=", s.Port), "$LDAP_PASSWORD", s.Password)
+	followConnectionGuide(t, "../reference/connections/ldap.md", "port=389", fmt.Sprint("port=", s.Port), "$LDAP_PASSWORD", s.Password)
 }
 
 func TestHL7Guide(t *testing.T) {
@@ -52,24 +52,24 @@ func TestHL7Guide(t *testing.T) {
 	port := fmt.Sprint(testkit.Port(t))
 	listening := "until (: </dev/tcp/127.0.0.1/" + port + ") 2>/dev/null || ((SECONDS > 60)); do sleep 0.05; done\n"
 	listed := "until signalbox messages --unresolved | grep -q adt || ((SECONDS > 120)); do sleep 0.05; done\n"
-	followConnectionGuide(t, "hl7.md", "2575", port, "mllp_send", listening+"mllp_send", "signalbox messages", listed+"signalbox messages")
+	followConnectionGuide(t, "../reference/connections/tcp.md", "2575", port, "mllp_send", listening+"mllp_send", "signalbox messages", listed+"signalbox messages")
 }
 
 func TestReadingsGuide(t *testing.T) {
 	t.Parallel()
-	followConnectionGuide(t, "readings.md", "port: 5020", fmt.Sprint("port: ", testservers.Modbus(t).Port), "grep °C;", "grep °C || ((SECONDS > 60));")
+	followConnectionGuide(t, "../reference/readings.md", "port: 5020", fmt.Sprint("port: ", testservers.Modbus(t).Port), "grep °C;", "grep °C || ((SECONDS > 60));")
 }
 
 func TestModbusGuide(t *testing.T) {
 	t.Parallel()
-	followConnectionGuide(t, "modbus.md", "port=5020", fmt.Sprint("port=", testservers.Modbus(t).Port))
+	followConnectionGuide(t, "../reference/connections/modbus.md", "port=5020", fmt.Sprint("port=", testservers.Modbus(t).Port))
 }
 
 func TestOPCUAGuide(t *testing.T) {
 	testkit.Needs(t, testkit.Chaos)
 	// Not parallel: beside the build of TestServicesInGo, the server can take over a minute to start.
 	server, fingerprint := testservers.OPCUA(t)
-	followConnectionGuide(t, "opcua.md", "port=4840", fmt.Sprint("port=", server.Port), "$FINGERPRINT", fingerprint)
+	followConnectionGuide(t, "../reference/connections/opcua.md", "port=4840", fmt.Sprint("port=", server.Port), "$FINGERPRINT", fingerprint)
 }
 
 // followConnectionGuide runs the commands of a guide against a new node and compares their output

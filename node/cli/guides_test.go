@@ -33,7 +33,7 @@ func TestEndpointGuides(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = db.Close() })
-	for statement := range strings.Lines(guideBlocks(t, "sql.md", "sql")) {
+	for statement := range strings.Lines(guideBlocks(t, "../reference/connections/sql.md", "sql")) {
 		if _, err := db.ExecContext(t.Context(), statement); err != nil {
 			t.Fatalf("%s: %v", statement, err)
 		}
@@ -50,7 +50,7 @@ func TestEndpointGuides(t *testing.T) {
 		"http://127.0.0.1:11224", regexp.MustCompile(`http://[0-9.:]+`).FindString(string(partner.Spec)),
 		"port=5432", "port="+strconv.Itoa(postgres.Port),
 	)
-	for _, name := range []string{"services.md", "http-channels.md", "http-authentication.md", "../reference/http-channels.md", "rest-apis.md", "sql.md"} {
+	for _, name := range []string{"services.md", "http-channels.md", "http-authentication.md", "../reference/http-channels.md", "../reference/connections/http.md", "../reference/connections/sql.md"} {
 		out := typed(t, dir, here.Replace(guideBlocks(t, name, "sh")))
 		rest := out
 		for line := range strings.Lines(guideBlocks(t, name, "")) {
