@@ -17,7 +17,9 @@ export const pages = new Map(Object.keys(sources).map((key) => key.slice(root.le
 export const headingId = (anchor: string) => `manual-${anchor}`
 
 const escape = (text: string) => text.replace(/[&<>"]/g, (char) => `&#${char.charCodeAt(0)};`)
-const plain = (tokens: Token[]): string => tokens.map((token) => ('tokens' in token && token.tokens ? plain(token.tokens) : token.raw)).join('')
+
+/** The text of inline tokens, from which a heading's anchor derives. */
+export const plain = (tokens: Token[]): string => tokens.map((token) => ('tokens' in token && token.tokens ? plain(token.tokens) : token.raw)).join('')
 
 /** Resolves a relative link of the file at `from` to a path in the repository and an anchor. */
 function resolve(link: string, from: string): { path: string; hash: string } {
@@ -51,9 +53,11 @@ export function render(markdown: string, from: string, cluster?: string): string
   return marked.parse(markdown, { async: false })
 }
 
+/** The Markdown of a page, or undefined if the manual has no page of that name. */
+export const loadMarkdown = async (name: string): Promise<string | undefined> => sources[root + (pages.get(name) ?? '')]?.()
+
 /** The HTML of a page, or null if the manual has no page of that name. */
 export async function loadPage(name: string, cluster?: string): Promise<string | null> {
-  const path = pages.get(name) ?? ''
-  const load = sources[root + path]
-  return load ? render(await load(), path, cluster) : null
+  const markdown = await loadMarkdown(name)
+  return markdown === undefined ? null : render(markdown, pages.get(name) ?? '', cluster)
 }
