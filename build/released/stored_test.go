@@ -1,6 +1,6 @@
 // Package released_test checks that today's code opens the data of every release and still
 // provides its interfaces. Each folder is named after a released commit. See
-// docs/reference/compatibility.md for the guarantees and docs/testing.md for how to add a release.
+// docs/reference/compatibility.md for the guarantees and docs/development/testing.md for how to add a release.
 package released_test
 
 import (

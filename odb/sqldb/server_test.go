@@ -73,7 +73,7 @@ func TestServers(t *testing.T) {
 	}
 }
 
-// TestUserServers does the same on servers of yours, see CONTRIBUTING.md.
+// TestUserServers does the same on servers of yours, see docs/development/testing.md.
 func TestUserServers(t *testing.T) {
 	t.Parallel()
 	names := slices.DeleteFunc([]string{"ODB_POSTGRES", "ODB_MYSQL", "ODB_ORACLE"}, func(name string) bool { return os.Getenv(name) == "" })

@@ -45,7 +45,7 @@ async function open(address: string) {
   return { box, main, until }
 }
 
-/** What CONTRIBUTING.md says of a new screen: the screen, and its line. */
+/** What docs/development/checklists.md says of a new screen: the screen, and its line. */
 function addScreen() {
   const Weather = ({ cluster: of }: { cluster: Cluster }) => <h1>The weather over {of.name}</h1>
   const line: Place = { id: 'weather' as Place['id'], title: 'about.title', key: '+', role: 'operator', screen: Weather }

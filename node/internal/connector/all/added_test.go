@@ -11,7 +11,7 @@ import (
 	"signalbox.internal/build/testkit"
 )
 
-// TestAddedProtocol adds one folder and two lines to the sources, as CONTRIBUTING.md says, and
+// TestAddedProtocol adds one folder and two lines to the sources, as its checklist says, and
 // runs the tests in testdata with them.
 func TestAddedProtocol(t *testing.T) {
 	testkit.Needs(t, testkit.Integration) // compiles two binaries
