@@ -198,3 +198,19 @@ func sections(text string) []string {
 	}
 	return titles
 }
+
+func TestIndexListsEveryPage(t *testing.T) {
+	t.Parallel()
+	index := read(t, "docs/README.md")
+	for _, pattern := range []string{"start/*.md", "tasks/*.md", "reference/*.md", "reference/*/*.md"} {
+		pages, err := fs.Glob(os.DirFS("docs"), pattern)
+		if err != nil || len(pages) == 0 {
+			t.Fatalf("found no page for %s: %v", pattern, err)
+		}
+		for _, page := range pages {
+			if !strings.Contains(index, "("+page+")") {
+				t.Errorf("docs/README.md does not link to %s", page)
+			}
+		}
+	}
+}

@@ -33,7 +33,7 @@ export default async function manual(kit) {
     await kit.until(() => page.getByRole('img', { name: 'The list of all clusters' }).evaluate((image) => image.naturalWidth > 0), 'the image is loaded')
     await page.getByRole('link', { name: 'Contents' }).click()
     await page.locator('article a[href$="/tasks/backup"]').first().click()
-    await heading('Backup and restore')
+    await heading('Back up a cluster')
   })
   await step('a question finds its section, and Back returns to the results', async () => {
     await page.getByRole('textbox', { name: 'Search the manual' }).fill('how do I restore a backup')

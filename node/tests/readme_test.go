@@ -170,7 +170,7 @@ func TestTour(t *testing.T) {
 		}
 	}
 	binary := kittest.Binary(t)
-	commands, answers := commandsAndAnswers(page(t, "README.md", "## Try it", "\n## ") + page(t, "docs/tasks/tour.md", "# ", ""))
+	commands, answers := commandsAndAnswers(page(t, "README.md", "## Try it", "\n## ") + page(t, "docs/start/tour.md", "# ", ""))
 	dir := filepath.Join(t.TempDir(), "demo")
 	p := nodetest.Up(t, binary, dir, "--demo")
 	outgoing, err := p.API.Call(t.Context(), definitionapi.ShowDefinition, definitionapi.Key{Kind: "outgoing", Name: "demo.partner"})

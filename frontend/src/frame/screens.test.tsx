@@ -61,7 +61,7 @@ async function open(screen: ReactNode, responses: Record<string, unknown> = {}) 
   return { box, posted, queries, until, button, click }
 }
 
-it.each([[true, '#/c/a/upgrade'], [false, '#/c/a/manual/tasks/maintenance?at=upgrade']])('offers the upgrade of an unsupported release (remote: %s)', async (remote, first) => {
+it.each([[true, '#/c/a/upgrade'], [false, '#/c/a/manual/tasks/upgrade-hosts']])('offers the upgrade of an unsupported release (remote: %s)', async (remote, first) => {
   const { box } = await open(<Unsupported cluster={cluster} release={{ version: '1.0', next: '3.0', remote_upgrade: remote }} />)
   expect(box.textContent).toMatch(/depot runs release 1\.0.*Install 3\.0 on all nodes first.*Stop all nodes/)
   expect(box.querySelector('a')?.getAttribute('href')).toBe(first)

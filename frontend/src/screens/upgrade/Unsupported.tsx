@@ -23,7 +23,7 @@ export default function Unsupported({ cluster, release: { version, next, remote_
         {remote && !may(cluster, 'admin') && <p>{t('unsupported.needsAdmin')}</p>}
         <div className="row wrap">
           {remote && <Button component="a" href={href(['c', cluster.id, 'upgrade'])}>{t('unsupported.upgrade')}</Button>}
-          <Button variant="default" component="a" href={manualHref('tasks/maintenance#upgrade', cluster.id)}>{t('unsupported.manual')}</Button>
+          <Button variant="default" component="a" href={manualHref('tasks/upgrade-hosts', cluster.id)}>{t('unsupported.manual')}</Button>
         </div>
       </Panel>
       <Panel title={t('unsupported.stopped')}>

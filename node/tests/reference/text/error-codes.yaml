@@ -2,7 +2,7 @@
 # in the sources is missing here, or if a code listed here no longer exists. After editing, run: make docs
 
 - title: HTTP channels
-  intro: Clients of an [HTTP channel](../tasks/http-channels.md#errors) can receive these codes, as well as those in the next two sections and any error that the service does not catch.
+  intro: Clients of an [HTTP channel](http-channels.md#errors) can receive these codes, as well as those in the next two sections and any error that the service does not catch.
   codes:
     - code: address_not_permitted
       status: [403]
@@ -126,7 +126,7 @@
       meaning: The attempt did nothing, because the service or the ODB is unavailable. Repeat it later.
 
 - title: Load balancer
-  intro: The [load balancer](../tasks/balancer.md) on the traffic port returns these codes.
+  intro: The [load balancer](balancer.md) on the traffic port returns these codes.
   codes:
     - code: busy
       status: [503]
@@ -264,20 +264,20 @@
       meaning: The service used a host operation that does not exist or is not available in this context, such as while its package is loading.
     - code: outcome_unknown
       status: [424]
-      meaning: An integration's run waits for the decision about [rows that may have been inserted](records.md#unconfirmed-commits).
+      meaning: An integration's run waits for the decision about [rows that may have been inserted](guarantees/records.md#unconfirmed-commits).
     - code: removal_unconfirmed
       status: [409]
-      meaning: A [mirror](../tasks/mirror.md#confirm-a-removal) waits for a decision in To do before it removes rows.
+      meaning: A [mirror](builder/target-sql.md#confirm-a-removal) waits for a decision in To do before it removes rows.
 
 - title: Outgoing connections
   intro: Services receive these codes from [HTTP](../tasks/rest-apis.md), [SQL](../tasks/sql.md) and [file](../tasks/files.md) operations. The status is what a channel returns if the service does not catch the error.
   codes:
     - code: address_not_allowed
       status: [500]
-      meaning: The [address guard](../tasks/security.md#address-guard) blocked the destination. If it is legitimate, add its network to the connection's `allow` field.
+      meaning: The [address guard](security.md#address-guard) blocked the destination. If it is legitimate, add its network to the connection's `allow` field.
     - code: file_failed
       status: [500, 400, 403, 410]
-      meaning: A file operation failed. `details.reason` is `not_found`, `exists`, `not_allowed` or `failed`. A file channel records status 403 if the node has no permission to read an incoming file, 400 if a changed HL7 file has unresolved skipped messages, a file [may be a copy of an interrupted one](../tasks/files.md#copied-folders) or a rehearsed channel would not pick up the file, and 410 if the file disappeared before it was read completely.
+      meaning: A file operation failed. `details.reason` is `not_found`, `exists`, `not_allowed` or `failed`. A file channel records status 403 if the node has no permission to read an incoming file, 400 if a changed HL7 file has unresolved skipped messages, a file [may be a copy of an interrupted one](connections/folder.md#copied-folders) or a rehearsed channel would not pick up the file, and 410 if the file disappeared before it was read completely.
     - code: outgoing_down
       status: [503]
       meaning: The operation was not attempted, for example because the connection is disabled, its circuit breaker is open or the node is stopping. It is safe to retry.
@@ -295,10 +295,10 @@
       meaning: No outgoing connection of the required type has this name.
     - code: sql_failed
       status: [500]
-      meaning: The database rejected the statement, or its result cannot be read. For a constraint violation, `details.constraint` is `unique`, `foreign_key`, `not_null` or `check`. `details.reason` is set if an earlier error aborted the [transaction](../tasks/sql.md#transaction-rules), or if waiting for a connection would deadlock.
+      meaning: The database rejected the statement, or its result cannot be read. For a constraint violation, `details.constraint` is `unique`, `foreign_key`, `not_null` or `check`. `details.reason` is set if an earlier error aborted the [transaction](connections/sql.md#transaction-rules), or if waiting for a connection would deadlock.
 
 - title: Shared state
-  intro: Services receive these codes from the [key/value store, caches, dictionaries, locks and idempotent operations](../tasks/state.md). The status is what a channel returns if the service does not catch the error.
+  intro: Services receive these codes from the [key/value store, caches, dictionaries, locks and idempotent operations](state.md). The status is what a channel returns if the service does not catch the error.
   codes:
     - code: cache.not_found
       status: [500]
@@ -326,7 +326,7 @@
       meaning: This node cannot read the secret's value, for example because its file or environment variable is missing.
     - code: topic.full
       status: [503]
-      meaning: A subscription of the [topic](../tasks/topics.md), or the asynchronous channel, has reached `topic.max_messages` or `topic.max_bytes`, or the ODB's [disk is nearly full](../tasks/maintenance.md#disk-space). The message was not stored for any subscription. `signalbox topics` shows the backlogs.
+      meaning: A subscription of the [topic](../tasks/topics.md), or the asynchronous channel, has reached `topic.max_messages` or `topic.max_bytes`, or the ODB's [disk is nearly full](guarantees/cluster.md#disk-space). The message was not stored for any subscription. `signalbox topics` shows the backlogs.
     - code: topic.no_subscription
       status: [503]
       meaning: No channel subscribes to the topic, so the message was not stored. The admin API returns this code with status 404.
@@ -533,7 +533,7 @@
       meaning: The connection of a backup schedule cannot list or read its files. `detail` has the cause.
     - code: forbidden
       status: [403]
-      meaning: The request is not permitted, usually because the caller's [role](../tasks/security.md#roles) is insufficient.
+      meaning: The request is not permitted, usually because the caller's [role](security.md#roles) is insufficient.
     - code: internal
       status: [500]
       meaning: An unexpected error occurred. Search the node's log for the correlation ID.
@@ -633,7 +633,7 @@
       meaning: A foreign key or trigger protects a row that a [mirror](../tasks/mirror.md) would remove, so no row was removed.
     - code: held_back
       status: [422]
-      meaning: A retry or resend has held back [outdated records](records.md#outdated-records), or a request whose [identical copy](records.md#retries-by-the-sender) has or may have been delivered. Discard the message, or resend it with `--overwrite-newer`.
+      meaning: A retry or resend has held back [outdated records](guarantees/records.md#outdated-records), or a request whose [identical copy](guarantees/records.md#retries-by-the-sender) has or may have been delivered. Discard the message, or resend it with `--overwrite-newer`.
     - code: restored
       status: [400]
       meaning: A restore has lost the progress of a file that was being processed, or that failed longer ago than the message log's retention. [Check its targets](restore.md#restored-messages), then discard it, or resend it with `--overwrite-newer`.
@@ -697,7 +697,7 @@
       meaning: You are not signed in to the cluster.
     - code: unsupported_release
       status: [403]
-      meaning: The cluster's release is [too old for the app](../tasks/desktop.md#supported-releases), or the chosen binary skips a release. Upgrade the cluster to the release that the app names.
+      meaning: The cluster's release is [too old for the app](desktop.md#supported-releases), or the chosen binary skips a release. Upgrade the cluster to the release that the app names.
     - code: unavailable
       status: [409]
       meaning: A file dialog is already open, or a local file cannot be saved.
@@ -719,10 +719,10 @@
   codes:
     - code: channel_stopped
       status: [503]
-      meaning: A TCP or device channel [stopped](../tasks/hl7.md#senders-that-expect-no-reply) before it could process a message that the sender will not repeat. Resend it.
+      meaning: A TCP or device channel [stopped](connections/tcp.md#senders-that-expect-no-reply) before it could process a message that the sender will not repeat. Resend it.
     - code: record_rejected
       status: [422]
-      meaning: An integration [rejected this record](records.md#rejected-records) and processed the others. Correct, resend or discard it.
+      meaning: An integration [rejected this record](guarantees/records.md#rejected-records) and processed the others. Correct, resend or discard it.
     - code: receiver_rejected
       status: [422]
       meaning: The receiver rejected a message from the [queue of an integration's target](builder/queues.md). Correct, resend or discard it. If `continue` is true in the details, it does not count toward `pause_after`.
@@ -734,7 +734,7 @@
       meaning: An integration stopped after more than 10,000 rejected records. Correct the cause, then resend the message and its rejected records.
     - code: delivery_limit
       status: [503]
-      meaning: The message became a dead letter because its queue was about to drop it at the [delivery limit](../tasks/amqp.md#delivery-guarantees). Resend it.
+      meaning: The message became a dead letter because its queue was about to drop it at the [delivery limit](connections/amqp.md#delivery). Resend it.
     - code: not_taken
       status: [503]
       meaning: 'In a trace: a node did not accept a request that was forwarded to it.'
