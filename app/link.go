@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -14,6 +15,13 @@ import (
 	"signalbox.internal/app/private"
 	"signalbox.internal/app/problem"
 	"signalbox.internal/node/admin/client"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	appNameLength   = message.Template{Code: "app_name_length", Text: "must be 1 to {max} printable characters"}
+	appAddressCount = message.Template{Code: "app_address_count", Text: "must contain 1 to {max} addresses"}
+	appColor        = message.Template{Code: "app_color", Text: "must be a colour in the form #rrggbb"}
 )
 
 // The limits of what describes a cluster.
@@ -175,28 +183,28 @@ func (s *SaveCluster) clean() error {
 	var f problem.Faults
 	s.Name = strings.TrimSpace(s.Name)
 	if s.Name == "" || s.Name != printable(s.Name, maxName) {
-		f.Add("/name", "must be 1 to %d printable characters", maxName)
+		f.Report("/name", appNameLength.New("max", strconv.Itoa(maxName)))
 	}
 	if len(s.URLs) == 0 || len(s.URLs) > maxURLs {
-		f.Add("/urls", "must contain 1 to %d addresses", maxURLs)
+		f.Report("/urls", appAddressCount.New("max", strconv.Itoa(maxURLs)))
 	}
 	urls := []string{}
 	for _, raw := range s.URLs {
 		address, err := parseAddress(raw)
 		if err != nil {
-			f.Add("/urls", "%v", err)
+			f.Report("/urls", message.Of(err))
 		}
 		urls = append(urls, address)
 	}
 	s.URLs = urls
 	fingerprint, err := parseFingerprint(s.Fingerprint)
 	if err != nil {
-		f.Add("/fingerprint", "%v", err)
+		f.Report("/fingerprint", message.Of(err))
 	}
 	s.Fingerprint = fingerprint
 	s.Colour = strings.ToLower(s.Colour)
 	if s.Colour != "" && !isColour(s.Colour) {
-		f.Add("/colour", "must be a colour in the form #rrggbb")
+		f.Report("/colour", appColor.New())
 	}
 	for pointer, word := range map[string]*string{"/tag": &s.Tag, "/environment": &s.Environment} {
 		if *word = strings.TrimSpace(*word); *word != printable(*word, maxWord) {

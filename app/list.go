@@ -12,7 +12,10 @@ import (
 
 	"signalbox.internal/app/private"
 	"signalbox.internal/app/problem"
+	"signalbox.internal/odb/message"
 )
+
+var appNameTaken = message.Template{Code: "app_name_taken", Text: "another cluster already has this name"}
 
 const (
 	listFile    = "clusters.json"
@@ -123,7 +126,7 @@ func (l *list) put(e entry) error {
 	for _, o := range l.entries {
 		if o.ID != e.ID && strings.EqualFold(o.Name, e.Name) {
 			var f problem.Faults
-			f.Add("/name", "another cluster already has this name")
+			f.Report("/name", appNameTaken.New())
 			return f.Err()
 		}
 	}

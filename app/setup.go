@@ -18,7 +18,11 @@ import (
 	"signalbox.internal/node/admin/client"
 	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/wire/hostapi"
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 )
+
+var appPassphraseWrong = message.Template{Code: "app_passphrase_wrong", Text: "the passphrase is incorrect"}
 
 // setupLinkHeader carries the link of a request whose body is a chunk of a backup.
 const setupLinkHeader = "X-Setup-Link"
@@ -85,7 +89,7 @@ func (a *App) connectToHost(ctx context.Context, text string) (*client.Client, h
 	}
 	if err != nil {
 		var f problem.Faults
-		f.Add("/link", "%v", err)
+		f.Report("/link", message.Of(err))
 		return nil, hostapi.SetupHost{}, f.Err()
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
@@ -130,7 +134,7 @@ func asInvalid(err error) error {
 func setupProblem(action hostapi.SetupAction, err error) error {
 	if p, ok := errors.AsType[*adminapi.Problem](err); ok && p.Status == http.StatusForbidden && action == hostapi.SetupRestore {
 		var f problem.Faults
-		f.Add("/setup/passphrase", "the passphrase is incorrect")
+		f.Report("/setup/passphrase", appPassphraseWrong.New())
 		return f.Err()
 	}
 	return asInvalid(err)
@@ -175,7 +179,7 @@ func (a *App) setUpHost(r *http.Request) (any, error) {
 	}
 	if in.Setup.Action == hostapi.SetupInit && in.Setup.Password == "" { // the result would contain a token, which pages never see
 		var f problem.Faults
-		f.Add("/setup/password", "is required")
+		f.Report("/setup/password", invalid.Required.New())
 		return nil, f.Err()
 	}
 	host, _, err := a.connectToHost(r.Context(), in.Link)

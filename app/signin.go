@@ -15,6 +15,14 @@ import (
 	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/signinapi"
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	appLoginTwice     = message.Template{Code: "app_login_twice", Text: "provide either a token or an account and password, not both"}
+	appTokenMalformed = message.Template{Code: "app_token_malformed", Text: "is not a valid token; copy the entire token"}
+	appLoginMissing   = message.Template{Code: "app_login_missing", Text: "provide an account and password, or a token"}
 )
 
 // signTime is how long signing in may take; revokeTime is how long signing out waits
@@ -71,13 +79,13 @@ func (c *conn) signIn(ctx context.Context, in api.SignIn) error {
 	var f problem.Faults
 	switch {
 	case in.Token != "" && (in.Account != "" || in.Password != ""):
-		f.Add("/token", "provide either a token or an account and password, not both")
+		f.Report("/token", appLoginTwice.New())
 	case len(in.Token) > 1024 || strings.ContainsFunc(in.Token, func(r rune) bool { return r <= ' ' || r > '~' }):
-		f.Add("/token", "is not a valid token; copy the entire token")
+		f.Report("/token", appTokenMalformed.New())
 	case in.Token == "" && in.Account == "":
-		f.Add("/account", "provide an account and password, or a token")
+		f.Report("/account", appLoginMissing.New())
 	case in.Token == "" && in.Password == "":
-		f.Add("/password", "is required")
+		f.Report("/password", invalid.Required.New())
 	}
 	if err := f.Err(); err != nil {
 		return err

@@ -18,6 +18,7 @@ export default defineConfig({
     environment: 'happy-dom',
     // One window and one set of modules a worker: making these anew for each file took most of the time.
     isolate: false,
+    setupFiles: ['src/text/preload.ts'],
     include: ['src/**/*.test.{ts,tsx}'],
     // These limits only end a test that hangs; speed targets are in src/testkit.ts.
     testTimeout: 120_000,

@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/internal/traffic/floating"
 	"signalbox.internal/node/internal/traffic/mesh"
 	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/odb/message"
 )
 
 // openCluster builds what concerns all nodes: how they are, their keys, restarts.
@@ -123,7 +124,7 @@ func (n *Node) newClusterView() *clusterview.Cluster {
 			ConfirmedGroup: n.group.ConfirmedView,
 			Rescue:         n.group.ForceRecovery,
 			PrepareRemoval: n.group.PrepareRemoval,
-			Warnings: func(ctx context.Context) []string {
+			Warnings: func(ctx context.Context) message.List {
 				return slices.Concat(n.certificates.Warnings(), n.cache.Warnings(ctx, n.store), n.replacement.Warnings(ctx))
 			},
 			LastBackup: func(ctx context.Context) (*backupapi.LastBackup, error) { return recovery.LastBackup(ctx, n.store) },

@@ -26,6 +26,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/timeseries/timeseriesadmin"
 	"signalbox.internal/node/internal/traffic/acme/acmeadmin"
 	"signalbox.internal/node/upgrade"
+	"signalbox.internal/odb/message"
 )
 
 // clusterRoutes returns the admin routes for observing and maintaining the cluster.
@@ -126,7 +127,7 @@ func (n *Node) statusHandlers(env *endpoint.Env) statusadmin.Handlers {
 		Health:              n.health.Summary,
 		Pause:               n.clusterPause().Summary,
 		JobWarnings:         n.jobHandlers(env).Warnings,
-		IntegrationWarnings: func(ctx context.Context) []string { return n.integrations.Warnings(ctx, env.Running(), n.deployer) },
+		IntegrationWarnings: func(ctx context.Context) message.List { return n.integrations.Warnings(ctx, env.Running(), n.deployer) },
 	}
 }
 

@@ -3,9 +3,24 @@ package odb
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
+
+	"signalbox.internal/odb/message"
+)
+
+var alertWaitTooLong = message.Template{Code: "setting_max", Text: "{value} is out of range; must be at most {max}"}
+
+var (
+	alertPercentage     = message.Template{Code: "alert_percentage", Text: "{value} is out of range; must be a percentage between 0 and 100"}
+	alertPatterns       = message.Template{Code: "alert_patterns", Text: "has {count} patterns; at most {max} are allowed, so use * to match several names"}
+	alertPatternEmpty   = message.Template{Code: "alert_pattern_empty", Text: "is empty; enter a name or a pattern such as orders.*"}
+	alertPatternInvalid = message.Template{
+		Code: "alert_pattern_invalid",
+		Text: "{value} cannot match a name; give one name per item, without its kind, and use only * as a wildcard",
+	}
 )
 
 // AlertSpec is a rule of the health model. A definition with the name of a built-in rule
@@ -34,24 +49,24 @@ func (s *AlertSpec) Validate() Faults {
 	var f Faults
 	isPercentage := slices.Contains([]string{"error_rate", "rejected_requests", "remembered_keys", "disk"}, s.Condition)
 	if isPercentage && s.Threshold > 100 {
-		f.Add("/threshold", "%g is out of range; must be a percentage between 0 and 100", s.Threshold)
+		f.Report("/threshold", alertPercentage.New("value", fmt.Sprintf("%g", s.Threshold)))
 	}
 	if s.For > maxAlertDelay {
-		f.Add("/for", "%s is out of range; must be at most 30d", s.For)
+		f.Report("/for", alertWaitTooLong.New("value", s.For.String(), "max", "30d"))
 	}
 	if len(s.Objects) > maxAlertPatterns {
-		f.Add("/objects", "has %d patterns; at most %d are allowed, so use * to match several names", len(s.Objects), maxAlertPatterns)
+		f.Report("/objects", alertPatterns.New("count", strconv.Itoa(len(s.Objects)), "max", strconv.Itoa(maxAlertPatterns)))
 		return f
 	}
 	for i, pattern := range s.Objects {
 		name := strings.TrimPrefix(pattern, "!")
 		switch at := fmt.Sprintf("/objects/%d", i); {
 		case strings.TrimSpace(name) == "":
-			f.Add(at, "is empty; enter a name or a pattern such as orders.*")
+			f.Report(at, alertPatternEmpty.New())
 		case utf8.RuneCountInString(name) > MaxName:
 			f.Add(at, "has more than %d characters", MaxName)
 		case strings.ContainsAny(name, "/,?[]{}!"):
-			f.Add(at, "%q cannot match a name; give one name per item, without its kind, and use only * as a wildcard", pattern)
+			f.Report(at, alertPatternInvalid.New("value", strconv.Quote(pattern)))
 		}
 	}
 	return f

@@ -2,10 +2,18 @@ package odb
 
 import (
 	"io/fs"
+	"strconv"
 	"strings"
 
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/timetable"
 )
+
+var backupPath = message.Template{
+	Code: "backup_path",
+	Text: "must be a relative path of at most {max} bytes inside the connection's folder, such as signalbox/nightly",
+}
 
 // BackupSpec schedules backups of the cluster to a file connection.
 type BackupSpec struct {
@@ -29,19 +37,19 @@ func (s *BackupSpec) Rule() timetable.Rule { return timetable.Rule{Cron: s.Cron,
 func (s *BackupSpec) Validate() Faults {
 	var f Faults
 	if s.Cron == "" {
-		f.Add("/cron", "must be a cron expression such as 0 3 * * *")
+		f.Report("/cron", invalid.Syntax.New("subject", "a cron expression", "example", "0 3 * * *"))
 	} else {
 		_, invalid := timetable.New(s.Rule())
 		for _, fault := range invalid {
-			f.Add("/"+fault.Field, "%s", fault.Text)
+			f.Report("/"+fault.Field, &fault.Notice)
 		}
 	}
 	inside := fs.ValidPath(strings.TrimSuffix(s.Path, "/")) && !strings.ContainsAny(s.Path, "\\\x00\r\n")
 	if s.Path != "" && (!inside || len(s.Path) > maxBackupPath) {
-		f.Add("/path", "must be a relative path of at most %d bytes inside the connection's folder, such as signalbox/nightly", maxBackupPath)
+		f.Report("/path", backupPath.New("max", strconv.Itoa(maxBackupPath)))
 	}
 	if s.Passphrase.IsOutside() {
-		f.Add("/passphrase", "cannot be an env:, file: or cred: reference, because developers can read those; enter the passphrase itself, which is encrypted at rest")
+		f.Report("/passphrase", invalid.SecretReference.New("subject", "passphrase"))
 	}
 	return f
 }

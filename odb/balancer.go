@@ -3,6 +3,9 @@ package odb
 import (
 	"strconv"
 	"time"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 )
 
 // BalancerSpec says how the traffic port of every node admits requests, and which node
@@ -36,7 +39,7 @@ func (s *BalancerSpec) Validate() Faults {
 	var f Faults
 	for i, a := range s.TrustedProxies {
 		if _, err := ParsePrefix(a); err != nil {
-			f.Add("/trusted_proxies/"+strconv.Itoa(i), "%v", err)
+			f.Report("/trusted_proxies/"+strconv.Itoa(i), message.Of(err))
 		}
 	}
 	checkPolicyKey(&f, s.PolicyKey)
@@ -47,7 +50,7 @@ func (s *BalancerSpec) Validate() Faults {
 
 func checkPause(f *Faults, field string, d Duration) {
 	if d < leastCheck || d > mostCheck {
-		f.Add(field, "%s is out of range; must be between %s and %s", d, leastCheck, mostCheck)
+		f.Report(field, invalid.OutOfRange.New("value", d.String(), "min", leastCheck.String(), "max", mostCheck.String()))
 	}
 }
 
@@ -72,6 +75,6 @@ func (s *BalancingRules) Validate() Faults {
 // checkPolicyKey refuses what can be the name of neither a header nor a cookie.
 func checkPolicyKey(f *Faults, name string) {
 	if name != "" && !validHeader(name, "") {
-		f.Add("/policy_key", "must be a header or cookie name such as X-Customer, got %q", name)
+		f.Report("/policy_key", invalid.Syntax.New("subject", "a header or cookie name", "example", "X-Customer").Extended(", got %q", name))
 	}
 }

@@ -1,5 +1,12 @@
 package odb
 
+import (
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var cacheSize = message.Template{Code: "cache_size", Text: "{value} is out of range; must be between {min} (item_size) and {max}"}
+
 // CacheSpec bounds what services keep under the name of a cache to have it faster the
 // next time.
 type CacheSpec struct {
@@ -23,10 +30,10 @@ const (
 func (s *CacheSpec) Validate() Faults {
 	var f Faults
 	if s.ItemSize < 1 || s.ItemSize > mostCacheItem {
-		f.Add("/item_size", "%s is out of range; must be between 1B and %s", s.ItemSize, Size(mostCacheItem))
+		f.Report("/item_size", invalid.OutOfRange.New("value", s.ItemSize.String(), "min", "1B", "max", Size(mostCacheItem).String()))
 	}
 	if s.Size < s.ItemSize || s.Size > mostCacheRoom {
-		f.Add("/size", "%s is out of range; must be between %s (item_size) and %s", s.Size, s.ItemSize, Size(mostCacheRoom))
+		f.Report("/size", cacheSize.New("value", s.Size.String(), "min", s.ItemSize.String(), "max", Size(mostCacheRoom).String()))
 	}
 	return f
 }

@@ -3,8 +3,12 @@ package odb
 import (
 	"strings"
 
+	"signalbox.internal/odb/invalid"
 	"signalbox.internal/odb/keypair"
+	"signalbox.internal/odb/message"
 )
+
+var acmeTerms = message.Template{Code: "acme_terms", Text: "accept the CA's terms of service to order a certificate"}
 
 // CertificateSpec is a certificate that the traffic port of every node shows to the
 // clients that ask for one of its hosts.
@@ -45,31 +49,31 @@ func (s *CertificateSpec) tidy() {
 func (s *CertificateSpec) Validate() Faults {
 	var f Faults
 	if s.ACME.Active() && s.Enabled && !s.ACME.AcceptTerms {
-		f.Add("/acme/accept_terms", "accept the CA's terms of service to order a certificate")
+		f.Report("/acme/accept_terms", acmeTerms.New())
 	}
 	if s.Key.IsZero() && strings.TrimSpace(s.Certificate) == "" {
 		if s.ACME.Active() {
 			return f
 		}
 		if s.ACME != nil && (s.ACME.AcceptTerms || s.ACME.Email != "") {
-			f.Add("/acme/hosts", "hosts is required")
+			f.Report("/acme/hosts", invalid.FieldRequired.New("field", "hosts"))
 			return f
 		}
 	}
 	found, err := keypair.Read([]byte(s.Certificate))
 	switch {
 	case s.Key.IsZero():
-		f.Add("/key", "key is required: the certificate's private key")
+		f.Report("/key", invalid.FieldRequired.New("field", "key").Extended(": the certificate's private key"))
 	case strings.TrimSpace(s.Certificate) == "" && s.Key.IsOutside():
 		return f
 	}
 	switch {
 	case strings.TrimSpace(s.Certificate) == "":
-		f.Add("/certificate", "certificate is required")
+		f.Report("/certificate", invalid.FieldRequired.New("field", "certificate"))
 	case err != nil:
-		f.Add("/certificate", "%v", err)
+		f.Report("/certificate", message.Of(err))
 	case len(found.Certificates) == 0:
-		f.Add("/certificate", "no certificate found")
+		f.Report("/certificate", invalid.NoCertificate.New())
 	}
 	if s.Key.Clear() == "" {
 		return f
@@ -79,7 +83,7 @@ func (s *CertificateSpec) Validate() Faults {
 		_, err = found.And(private).Pair()
 	}
 	if err != nil {
-		f.Add("/key", "%v", err)
+		f.Report("/key", message.Of(err))
 	}
 	return f
 }

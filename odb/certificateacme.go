@@ -8,6 +8,20 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	acmeURLCredentials = message.Template{Code: "acme_url_credentials", Text: "must not contain credentials; set eab_key_id and eab_key"}
+	acmeEabPair        = message.Template{Code: "acme_eab_pair", Text: "eab_key_id and eab_key must be set together"}
+	acmeHostCount      = message.Template{Code: "acme_host_count", Text: "has {count} hosts; at most {max} are allowed, so use several certificates"}
+	acmeWildcard       = message.Template{Code: "acme_wildcard", Text: "a wildcard cannot be ordered automatically; list each host, or upload a wildcard certificate"}
+	acmeHostName       = message.Template{
+		Code: "acme_host_name",
+		Text: "must be a host name such as shop.example.com, without https:// or a port; write an international name in its xn-- form",
+	}
 )
 
 // ACMERules say how the cluster orders and renews a certificate (RFC 8555). They apply if Hosts is not empty.
@@ -54,24 +68,24 @@ func (r *ACMERules) Validate() Faults {
 	}
 	r.validateHosts(&f)
 	if address, err := mail.ParseAddress(r.Email); r.Email != "" && (err != nil || address.Address != r.Email) {
-		f.Add("/email", "must be one address such as ops@example.com, got %q", r.Email)
+		f.Report("/email", invalid.Syntax.New("subject", "one address", "example", "ops@example.com").Extended(", got %q", r.Email))
 	}
 	switch u, err := url.Parse(r.Directory); {
 	case err != nil || u.Scheme != "https" || u.Hostname() == "":
-		f.Add("/directory", "must be an HTTPS URL such as https://ca.example.com/acme/directory")
+		f.Report("/directory", invalid.Syntax.New("subject", "an HTTPS URL", "example", "https://ca.example.com/acme/directory"))
 	case u.User != nil:
-		f.Add("/directory", "must not contain credentials; set eab_key_id and eab_key")
+		f.Report("/directory", acmeURLCredentials.New())
 	}
 	for i, network := range r.Allow {
 		if _, err := ParsePrefix(network); err != nil {
-			f.Add("/allow/"+strconv.Itoa(i), "%v", err)
+			f.Report("/allow/"+strconv.Itoa(i), message.Of(err))
 		}
 	}
 	if (r.EABKeyID == "") != r.EABKey.IsZero() {
-		f.Add("/eab_key", "eab_key_id and eab_key must be set together")
+		f.Report("/eab_key", acmeEabPair.New())
 	}
 	if (r.TLS.Cert == "") != r.TLS.Key.IsZero() {
-		f.Add("/tls/key", "a client certificate and its key must be set together")
+		f.Report("/tls/key", invalid.ClientKeyPair.New())
 	}
 	r.TLS.rejectMode(&f, "ACME always uses TLS")
 	return f
@@ -79,19 +93,19 @@ func (r *ACMERules) Validate() Faults {
 
 func (r *ACMERules) validateHosts(f *Faults) {
 	if len(r.Hosts) > maxACMEHosts {
-		f.Add("/hosts", "has %d hosts; at most %d are allowed, so use several certificates", len(r.Hosts), maxACMEHosts)
+		f.Report("/hosts", acmeHostCount.New("count", strconv.Itoa(len(r.Hosts)), "max", strconv.Itoa(maxACMEHosts)))
 		return
 	}
 	for i, host := range r.Hosts {
 		address, err := netip.ParseAddr(host)
 		switch at := "/hosts/" + strconv.Itoa(i); {
 		case slices.Index(r.Hosts, host) < i:
-			f.Add(at, "%q is listed twice", host)
+			f.Report(at, invalid.NameTwice.New("name", strconv.Quote(host)))
 		case err == nil && address.Zone() == "":
 		case strings.Contains(host, "*"):
-			f.Add(at, "a wildcard cannot be ordered automatically; list each host, or upload a wildcard certificate")
+			f.Report(at, acmeWildcard.New())
 		case len(host) > maxHostLength || !dnsName.MatchString(host):
-			f.Add(at, "must be a host name such as shop.example.com, without https:// or a port; write an international name in its xn-- form")
+			f.Report(at, acmeHostName.New())
 		}
 	}
 }

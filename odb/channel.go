@@ -5,6 +5,18 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var notAddress = message.Template{Code: "setting_address", Text: "parse address {value}: expected an IP address or a network such as 10.1.0.0/16"}
+
+var (
+	corsAnyOrigin = message.Template{Code: "cors_any_origin", Text: "credentials cannot be allowed for the origin *; list the origins explicitly"}
+	originSyntax  = message.Template{Code: "origin_syntax", Text: "must be * or an origin such as https://shop.example"}
+	multipartBody = message.Template{Code: "multipart_body", Text: "requires body to be auto or form, but it is {value}"}
+	soapNeedsHTTP = message.Template{Code: "soap_needs_http", Text: "can be soap only if transport is http"}
 )
 
 // TransportHTTP is the transport of channels at the traffic port; those of others take
@@ -115,19 +127,19 @@ type RateLimit struct {
 func (s *ChannelSpec) Validate() Faults {
 	var f Faults
 	if _, err := ParsePattern(s.Path); err != nil && s.Transport == TransportHTTP {
-		f.Add("/path", "%v", err)
+		f.Report("/path", message.Of(err))
 	}
 	for i, a := range s.AllowIPs {
 		if _, err := ParsePrefix(a); err != nil {
-			f.Add("/allow_ips/"+strconv.Itoa(i), "%v", err)
+			f.Report("/allow_ips/"+strconv.Itoa(i), message.Of(err))
 		}
 	}
 	for i, o := range s.CORS.Origins {
 		if o == "*" && s.CORS.Credentials {
-			f.Add("/cors/credentials", "credentials cannot be allowed for the origin *; list the origins explicitly")
+			f.Report("/cors/credentials", corsAnyOrigin.New())
 		}
 		if o != "*" && !strings.HasPrefix(o, "http://") && !strings.HasPrefix(o, "https://") {
-			f.Add("/cors/origins/"+strconv.Itoa(i), "must be * or an origin such as https://shop.example, got %q", o)
+			f.Report("/cors/origins/"+strconv.Itoa(i), originSyntax.New().Extended(", got %q", o))
 		}
 	}
 	s.CSV.validate(&f)
@@ -138,28 +150,28 @@ func (s *ChannelSpec) Validate() Faults {
 	s.validateTrack(&f)
 	s.validateZato(&f)
 	if s.RateLimit.Requests > 0 && s.RateLimit.Per == 0 {
-		f.Add("/rate_limit/per", "must be greater than 0")
+		f.Report("/rate_limit/per", invalid.Positive.New())
 	}
 	for _, name := range sortedKeys(s.Headers) {
 		if !validHeader(name, s.Headers[name]) {
-			f.Add("/headers/"+escapePointer(name), "is not a valid header")
+			f.Report("/headers/"+escapePointer(name), invalid.Header.New())
 		}
 	}
 	if s.MaxBody == 0 && s.Body != "none" {
-		f.Add("/max_body", "must be greater than 0; to reject request bodies, set body to none")
+		f.Report("/max_body", invalid.Positive.New().Extended("; to reject request bodies, set body to none"))
 	}
 	if s.Multipart && s.Body != "auto" && s.Body != "form" {
-		f.Add("/multipart", "requires body to be auto or form, but it is %s", s.Body)
+		f.Report("/multipart", multipartBody.New("value", s.Body))
 	}
 	if s.Timeout == 0 {
-		f.Add("/timeout", "must be greater than 0")
+		f.Report("/timeout", invalid.Positive.New())
 	}
 	return f
 }
 
 func (s *ChannelSpec) validateTransport(f *Faults) {
 	if s.Body == BodySOAP && s.Transport != TransportHTTP {
-		f.Add("/body", "can be soap only if transport is http")
+		f.Report("/body", soapNeedsHTTP.New())
 	}
 	switch s.Transport {
 	case TransportHTTP:
@@ -218,7 +230,7 @@ func ParsePrefix(s string) (netip.Prefix, error) {
 	}
 	p, err := netip.ParsePrefix(s)
 	if err != nil {
-		return netip.Prefix{}, Errorf(Invalid, "parse address", s, "expected an IP address or a network such as 10.1.0.0/16")
+		return netip.Prefix{}, &Error{Kind: Invalid, Err: notAddress.New("value", s)}
 	}
 	return p.Masked(), nil
 }

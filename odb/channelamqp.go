@@ -3,6 +3,14 @@ package odb
 import (
 	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	amqpQueueArgument = message.Template{Code: "amqp_queue_argument", Text: "is not allowed; set amqp.queue_type instead"}
+	amqpQueueReserved = message.Template{Code: "amqp_queue_reserved", Text: "cannot be declared, because the broker reserves names that start with amq."}
 )
 
 // AMQPSource holds the settings of a channel with the transport amqp.
@@ -34,18 +42,18 @@ func (s *ChannelSpec) validateAMQP(f *Faults) {
 	for _, name := range sortedKeys(a.Arguments) {
 		checkAMQPName(f, "/amqp/arguments/"+escapePointer(name), name)
 		if name == "x-queue-type" {
-			f.Add("/amqp/arguments/"+name, "is not allowed; set amqp.queue_type instead")
+			f.Report("/amqp/arguments/"+name, amqpQueueArgument.New())
 		}
 	}
 	if a.Prefetch != 0 && a.Prefetch < s.MaxInFlight {
-		f.Add("/amqp/prefetch", "must be 0 or at least max_in_flight (%d)", s.MaxInFlight)
+		f.Report("/amqp/prefetch", prefetchTooSmall.New("min", strconv.Itoa(s.MaxInFlight)))
 	}
 	if a.Declare && strings.HasPrefix(a.Queue, "amq.") {
-		f.Add("/amqp/queue", "cannot be declared, because the broker reserves names that start with amq.")
+		f.Report("/amqp/queue", amqpQueueReserved.New())
 	}
 	requires := func(field string, set bool, other string, present bool) {
 		if set && !present {
-			f.Add("/amqp/"+field, "requires amqp.%s", other)
+			f.Report("/amqp/"+field, invalid.Requires.New("other", "amqp."+other))
 		}
 	}
 	requires("queue_type", a.QueueType == "quorum", "declare", a.Declare)

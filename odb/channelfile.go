@@ -1,9 +1,26 @@
 package odb
 
 import (
+	"fmt"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	recordTooShort    = message.Template{Code: "record_too_short", Text: "is {length}, but the column {name} ends at position {end}"}
+	reportWithKeep    = message.Template{Code: "report_with_keep", Text: "cannot be reject with file.after=keep, because the report is written to the folder"}
+	reportInPlace     = message.Template{Code: "report_in_place", Text: "cannot be reject with file.in_place, because the report is written to the folder"}
+	fixedNeedsFile    = message.Template{Code: "fixed_needs_file", Text: "can be fixed only on a file channel"}
+	fixedNeedsColumns = message.Template{Code: "fixed_needs_columns", Text: "is required with body=fixed, for example sku:1-8,name:9-38"}
+	batchBody         = message.Template{
+		Code: "batch_body",
+		Text: "cannot be used with body={value}; use auto, csv, json, jsonl, xml, xlsx, fixed, lines, hl7, edifact or x12",
+	}
 )
 
 // FileRules say which files a channel takes from its connection, and what becomes of them.
@@ -41,40 +58,40 @@ type FileRules struct {
 func (r *FileRules) Validate() Faults {
 	var f Faults
 	if _, err := path.Match(r.Pattern, ""); err != nil || r.Pattern == "" || strings.Contains(r.Pattern, "/") {
-		f.Add("/pattern", "must be a file name pattern such as *.csv, got %q", r.Pattern)
+		f.Report("/pattern", invalid.Syntax.New("subject", "a file name pattern", "example", "*.csv").Extended(", got %q", r.Pattern))
 	}
 	if r.Every == 0 {
-		f.Add("/every", "must be greater than 0")
+		f.Report("/every", invalid.Positive.New())
 	}
 	if strings.ContainsAny(r.Charset, "; \"\t") {
-		f.Add("/charset", "must be a character set such as windows-1252, got %q", r.Charset)
+		f.Report("/charset", invalid.Syntax.New("subject", "a character set", "example", "windows-1252").Extended(", got %q", r.Charset))
 	}
 	if _, err := path.Match(r.Entries, ""); err != nil {
-		f.Add("/entries", "must be a file name pattern such as *.csv, got %q", r.Entries)
+		f.Report("/entries", invalid.Syntax.New("subject", "a file name pattern", "example", "*.csv").Extended(", got %q", r.Entries))
 	}
 	columns, err := ParseColumns(r.Columns)
 	if err != nil {
-		f.Add("/columns", "%v", err)
+		f.Report("/columns", message.Of(err))
 	}
 	if i := slices.IndexFunc(columns, func(c Column) bool { return c.To > r.RecordLength }); i >= 0 && r.RecordLength > 0 {
-		f.Add("/record_length", "is %d, but the column %.60q ends at position %d", r.RecordLength, columns[i].Name, columns[i].To)
+		f.Report("/record_length", recordTooShort.New("length", strconv.Itoa(r.RecordLength), "name", fmt.Sprintf("%.60q", columns[i].Name), "end", strconv.Itoa(columns[i].To)))
 	}
 	if rest := strings.NewReplacer("{name}", "", "{stem}", "").Replace(r.DoneFile); r.DoneFile != "" &&
 		(len(r.DoneFile)-len(rest) != len("{name}") || rest == "" || strings.ContainsAny(rest, "/\\{}\x00\r\n")) {
 		f.Add("/done_file", "must be a file name with one {name} or {stem}, such as {name}.done, got %q", r.DoneFile)
 	}
 	if r.After == "keep" && r.BadRecords == "reject" {
-		f.Add("/bad_records", "cannot be reject with file.after=keep, because the report is written to the folder")
+		f.Report("/bad_records", reportWithKeep.New())
 	}
 	if r.InPlace && r.After != "delete" {
-		f.Add("/in_place", "requires file.after=delete")
+		f.Report("/in_place", invalid.Requires.New("other", "file.after=delete"))
 	}
 	if r.InPlace && r.BadRecords == "reject" {
-		f.Add("/bad_records", "cannot be reject with file.in_place, because the report is written to the folder")
+		f.Report("/bad_records", reportInPlace.New())
 	}
 	needsBatch := func(field string, set bool) {
 		if set && r.Batch == 0 {
-			f.Add(field, "requires file.batch; set it, for example to 1000")
+			f.Report(field, invalid.Requires.New("other", "file.batch").Extended("; set it, for example to 1000"))
 		}
 	}
 	needsBatch("/bad_records", r.BadRecords == "reject")
@@ -89,17 +106,17 @@ func (r *FileRules) Validate() Faults {
 func (s *ChannelSpec) validateRecords(f *Faults) {
 	switch {
 	case s.Body == "fixed" && s.Transport == TransportHTTP:
-		f.Add("/body", "can be fixed only on a file channel")
+		f.Report("/body", fixedNeedsFile.New())
 	case s.Body == "fixed" && strings.Trim(s.File.Columns, ", \n") == "":
-		f.Add("/file/columns", "is required with body=fixed, for example sku:1-8,name:9-38")
+		f.Report("/file/columns", fixedNeedsColumns.New())
 	case s.Body != "fixed" && s.File.Columns != "":
-		f.Add("/file/columns", "requires body=fixed")
+		f.Report("/file/columns", invalid.Requires.New("other", "body=fixed"))
 	case s.Body != "fixed" && s.File.RecordLength > 0:
-		f.Add("/file/record_length", "requires body=fixed")
+		f.Report("/file/record_length", invalid.Requires.New("other", "body=fixed"))
 	case s.Body != "fixed" && s.File.BytePositions:
-		f.Add("/file/byte_positions", "requires body=fixed")
+		f.Report("/file/byte_positions", invalid.Requires.New("other", "body=fixed"))
 	}
 	if s.File.Batch > 0 && !slices.Contains([]string{"auto", "csv", "json", "jsonl", "xml", "xlsx", "fixed", "lines", "hl7", "edifact", "x12"}, s.Body) {
-		f.Add("/file/batch", "cannot be used with body=%s; use auto, csv, json, jsonl, xml, xlsx, fixed, lines, hl7, edifact or x12", s.Body)
+		f.Report("/file/batch", batchBody.New("value", s.Body))
 	}
 }

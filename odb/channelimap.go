@@ -4,6 +4,16 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	imapFolderName = message.Template{Code: "imap_folder_name", Text: "must be a folder name without control characters"}
+	imapSameFolder = message.Template{Code: "imap_same_folder", Text: "must differ from imap.folder, or the same mail would be processed again"}
+	imapFlag       = message.Template{Code: "imap_flag", Text: `must be \Seen, \Flagged, \Answered or a keyword such as Processed`}
+	imapBody       = message.Template{Code: "imap_body", Text: "must be auto for the parsed mail, or blob for the original message"}
 )
 
 // DefaultIMAPFlag is the default of [IMAPSource.Flag].
@@ -28,28 +38,28 @@ func (s *ChannelSpec) validateIMAP(f *Faults) {
 		switch {
 		case !applies:
 		case name == "" || strings.ContainsFunc(name, unicode.IsControl):
-			f.Add(at, "must be a folder name without control characters, got %.100q", name)
+			f.Report(at, imapFolderName.New().Extended(", got %.100q", name))
 		case at != "/imap/folder" && strings.EqualFold(name, m.Folder):
-			f.Add(at, "must differ from imap.folder, or the same mail would be processed again")
+			f.Report(at, imapSameFolder.New())
 		}
 	}
 	folder("/imap/folder", m.Folder, true)
 	folder("/imap/done", m.Done, m.After == "move")
 	folder("/imap/failed", m.Failed, m.After == "move" || m.After == "delete")
 	if m.After == "flag" && !validIMAPFlag(m.Flag) {
-		f.Add("/imap/flag", `must be \Seen, \Flagged, \Answered or a keyword such as Processed, got %.100q`, m.Flag)
+		f.Report("/imap/flag", imapFlag.New().Extended(", got %.100q", m.Flag))
 	}
 	if m.Every == 0 {
-		f.Add("/imap/every", "must be greater than 0")
+		f.Report("/imap/every", invalid.Positive.New())
 	}
 	if m.MaxSize == 0 {
-		f.Add("/imap/max_size", "must be greater than 0")
+		f.Report("/imap/max_size", invalid.Positive.New())
 	}
 	if m.Charset == "" || strings.ContainsAny(m.Charset, "; \"\t") {
-		f.Add("/imap/charset", "must be a character set such as windows-1252, got %.100q", m.Charset)
+		f.Report("/imap/charset", invalid.Syntax.New("subject", "a character set", "example", "windows-1252").Extended(", got %.100q", m.Charset))
 	}
 	if s.Body != "auto" && s.Body != "blob" {
-		f.Add("/body", "must be auto for the parsed mail, or blob for the original message")
+		f.Report("/body", imapBody.New())
 	}
 }
 

@@ -3,7 +3,12 @@ package odb
 import (
 	"strconv"
 	"time"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 )
+
+var prefetchTooSmall = message.Template{Code: "prefetch_too_small", Text: "must be 0 or at least max_in_flight ({min})"}
 
 // KafkaSource holds the settings of a channel with the transport kafka.
 type KafkaSource struct {
@@ -23,15 +28,15 @@ func (s *ChannelSpec) validateKafka(f *Faults) {
 		checkKafkaTopic(f, "/kafka/topics/"+strconv.Itoa(i), topic)
 	}
 	if len(k.Group) > 255 {
-		f.Add("/kafka/group", "must be at most 255 bytes long")
+		f.Report("/kafka/group", invalid.MaxBytes.New("max", "255"))
 	}
 	if k.Prefetch != 0 && k.Prefetch < s.MaxInFlight {
-		f.Add("/kafka/prefetch", "must be 0 or at least max_in_flight (%d)", s.MaxInFlight)
+		f.Report("/kafka/prefetch", prefetchTooSmall.New("min", strconv.Itoa(s.MaxInFlight)))
 	}
 	if k.CommitEvery.Std() < 10*time.Millisecond {
-		f.Add("/kafka/commit_every", "must be at least 10ms")
+		f.Report("/kafka/commit_every", invalid.AtLeast.New("min", "10ms"))
 	}
 	if d := k.SessionTimeout.Std(); d < time.Second || d > time.Hour {
-		f.Add("/kafka/session_timeout", "must be between 1s and 1h")
+		f.Report("/kafka/session_timeout", invalid.Between.New("min", "1s", "max", "1h"))
 	}
 }

@@ -6,6 +6,21 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	mcpNeedsHTTP    = message.Template{Code: "mcp_needs_http", Text: "can be mcp only if transport is http"}
+	mcpNeedsPost    = message.Template{Code: "mcp_needs_post", Text: "must be POST if body is mcp, but it is {value}"}
+	mcpSameTool     = message.Template{Code: "mcp_same_tool", Text: "{first} and {second} would both be the tool {name}; remove or rename one of them"}
+	mcpToolReserved = message.Template{Code: "mcp_tool_reserved", Text: "the tool name {name} is reserved for reading workflow runs; rename the service"}
+	mcpToolName     = message.Template{
+		Code: "mcp_tool_name",
+		Text: "{name} is not a valid tool name; rename the service, using at most 64 ASCII letters, digits, dots, _ and -",
+	}
+	mcpNeedsSecurity = message.Template{Code: "mcp_needs_security", Text: "is required, because the tool {name} is not read_only"}
 )
 
 // BodyMCP is the body setting of a channel that offers services as tools through the Model Context Protocol.
@@ -55,15 +70,15 @@ func (s *ChannelSpec) validateMCP(f *Faults) {
 		return
 	}
 	if s.Transport != TransportHTTP {
-		f.Add("/body", "can be mcp only if transport is http")
+		f.Report("/body", mcpNeedsHTTP.New())
 		return
 	}
 	if s.Method != http.MethodPost {
-		f.Add("/method", "must be POST if body is mcp, but it is %s", s.Method)
+		f.Report("/method", mcpNeedsPost.New("value", s.Method))
 	}
 	conflict := func(field string, set bool, why string) {
 		if set {
-			f.Add(field, "cannot be combined with body=mcp: %s", why)
+			f.Report(field, invalid.Combined.New("other", "body=mcp").Extended(": %s", why))
 		}
 	}
 	conflict("/service", s.Service != "", "list the service in mcp.tools")
@@ -90,18 +105,18 @@ func (s *ChannelSpec) validateTools(f *Faults) {
 		at, name := "/mcp/tools/"+strconv.Itoa(i)+"/service", tool.Name()
 		switch other, taken := services[name]; {
 		case other == tool.Service && taken:
-			f.Add(at, "%s is listed twice", tool.Service)
+			f.Report(at, invalid.NameTwice.New("name", tool.Service))
 		case taken:
-			f.Add(at, "%s and %s would both be the tool %s; remove or rename one of them", other, tool.Service, name)
+			f.Report(at, mcpSameTool.New("first", other, "second", tool.Service, "name", name))
 		case name == MCPStatusTool:
-			f.Add(at, "the tool name %s is reserved for reading workflow runs; rename the service", name)
+			f.Report(at, mcpToolReserved.New("name", name))
 		case !toolName.MatchString(name):
-			f.Add(at, "%q is not a valid tool name; rename the service, using at most 64 ASCII letters, digits, dots, _ and -", name)
+			f.Report(at, mcpToolName.New("name", strconv.Quote(name)))
 		}
 		services[name] = tool.Service
 	}
 	writer := slices.IndexFunc(tools, func(t MCPTool) bool { return !t.ReadOnly })
 	if writer >= 0 && len(s.Security) == 0 {
-		f.Add("/security", "is required, because the tool %s is not read_only", tools[writer].Name())
+		f.Report("/security", mcpNeedsSecurity.New("name", tools[writer].Name()))
 	}
 }

@@ -6,6 +6,21 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	mqttNoTopics     = message.Template{Code: "mqtt_no_topics", Text: "must list at least one topic filter, such as plant/#"}
+	mqttSharePrefix  = message.Template{Code: "mqtt_share_prefix", Text: "must not start with $share; set mqtt.shared_group instead"}
+	mqttFilter       = message.Template{Code: "mqtt_filter", Text: "must be a topic filter in which + and # each fill a whole level and # comes last"}
+	mqttClientSuffix = message.Template{Code: "mqtt_client_suffix", Text: "must have at most 200 bytes and no control characters"}
+	mqttGroupName    = message.Template{Code: "mqtt_group_name", Text: "must be a name of at most 200 bytes without /, + or #"}
+	mqttSession      = message.Template{Code: "mqtt_session", Text: "must be at least 1s and less than 136 years"}
+	mqttNoConversion = message.Template{Code: "mqtt_no_conversion", Text: "does not apply to MQTT, whose payloads stay unchanged; convert the values in the service"}
+	mqttBatchBuffer  = message.Template{Code: "mqtt_batch_buffer", Text: "requires readings.buffer=disk on an MQTT channel"}
+	mqttBatchBody    = message.Template{Code: "mqtt_batch_body", Text: "must be auto or json with readings.batch, because a batch is a JSON object"}
 )
 
 // MQTTSource holds the settings of a channel with the transport mqtt.
@@ -23,46 +38,46 @@ type MQTTSource struct {
 func (s *ChannelSpec) validateMQTT(f *Faults) {
 	m := &s.MQTT
 	if len(m.Topics) == 0 {
-		f.Add("/mqtt/topics", "must list at least one topic filter, such as plant/#")
+		f.Report("/mqtt/topics", mqttNoTopics.New())
 	}
 	for i, filter := range m.Topics {
 		at := "/mqtt/topics/" + strconv.Itoa(i)
 		switch {
 		case strings.HasPrefix(filter, "$share/"):
-			f.Add(at, "must not start with $share; set mqtt.shared_group instead")
+			f.Report(at, mqttSharePrefix.New())
 		case !validMQTTFilter(filter):
-			f.Add(at, "must be a topic filter in which + and # each fill a whole level and # comes last, got %.100q", filter)
+			f.Report(at, mqttFilter.New().Extended(", got %.100q", filter))
 		case slices.Contains(m.Topics[:i], filter):
-			f.Add(at, "is listed twice")
+			f.Report(at, invalid.Twice.New())
 		}
 	}
 	if !ValidMQTTString(m.ClientID) || len(m.ClientID) > 200 {
-		f.Add("/mqtt/client_id", "must have at most 200 bytes and no control characters")
+		f.Report("/mqtt/client_id", mqttClientSuffix.New())
 	}
 	if !ValidMQTTString(m.SharedGroup) || strings.ContainsAny(m.SharedGroup, "/+#") || len(m.SharedGroup) > 200 {
-		f.Add("/mqtt/shared_group", "must be a name of at most 200 bytes without /, + or #")
+		f.Report("/mqtt/shared_group", mqttGroupName.New())
 	}
 	if expiry := m.Session.Std(); expiry < time.Second || expiry >= math.MaxUint32*time.Second {
-		f.Add("/mqtt/session", "must be at least 1s and less than 136 years")
+		f.Report("/mqtt/session", mqttSession.New())
 	}
 	if m.Buffer == 0 {
-		f.Add("/mqtt/buffer", "must be greater than 0")
+		f.Report("/mqtt/buffer", invalid.Positive.New())
 	}
 	s.validateMQTTReadings(f)
 }
 
 func (s *ChannelSpec) validateMQTTReadings(f *Faults) {
 	if len(s.Readings.Values) > 0 {
-		f.Add("/readings/values", "does not apply to MQTT, whose payloads stay unchanged; convert the values in the service")
+		f.Report("/readings/values", mqttNoConversion.New())
 	}
 	if s.Readings.Batch == 0 {
 		return
 	}
 	if !s.Readings.OnDisk() {
-		f.Add("/readings/batch", "requires readings.buffer=disk on an MQTT channel")
+		f.Report("/readings/batch", mqttBatchBuffer.New())
 	}
 	if s.Body != "auto" && s.Body != "json" {
-		f.Add("/body", "must be auto or json with readings.batch, because a batch is a JSON object")
+		f.Report("/body", mqttBatchBody.New())
 	}
 }
 

@@ -1,5 +1,12 @@
 package odb
 
+import "signalbox.internal/odb/message"
+
+var pgpNeedsBody = message.Template{
+	Code: "pgp_needs_body",
+	Text: "cannot be none with pgp.decrypt or pgp.verify, because the service would read the unchecked file; use blob",
+}
+
 // PGPRules say which OpenPGP protection a file channel requires.
 type PGPRules struct {
 	Decrypt []string `json:"decrypt" title:"Decrypt with" help:"Security definitions of type pgp with your private keys. Each file must be encrypted for one of them." ref:"security" types:"pgp" class:"portable"`
@@ -11,6 +18,6 @@ func (r *PGPRules) Enabled() bool { return len(r.Decrypt)+len(r.Verify) > 0 }
 
 func (s *ChannelSpec) validatePGP(f *Faults) {
 	if s.Body == "none" && s.PGP.Enabled() {
-		f.Add("/body", "cannot be none with pgp.decrypt or pgp.verify, because the service would read the unchecked file; use blob")
+		f.Report("/body", pgpNeedsBody.New())
 	}
 }

@@ -1,6 +1,13 @@
 package odb
 
-import "time"
+import (
+	"time"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var scaleZero = message.Template{Code: "scale_zero", Text: "must not be 0; omit it to leave the value unscaled"}
 
 // ReadingRules are the settings of a channel that reads values from a device or an MQTT broker.
 type ReadingRules struct {
@@ -25,14 +32,14 @@ func (r ReadingRules) OnDisk() bool { return r.Buffer == "auto" || r.Buffer == "
 // Validate checks what tags cannot.
 func (r *ReadingRules) Validate() (f Faults) {
 	if r.MaxSize < 1<<10 {
-		f.Add("/max_size", "must be at least 1KiB")
+		f.Report("/max_size", invalid.AtLeast.New("min", "1KiB"))
 	}
 	if r.Batch.Std() > time.Hour {
-		f.Add("/batch", "must be at most 1h")
+		f.Report("/batch", invalid.AtMost.New("max", "1h"))
 	}
 	for _, name := range sortedKeys(r.Values) {
 		if r.Values[name].Scale == 0 {
-			f.Add("/values/"+escapePointer(name)+"/scale", "must not be 0; omit it to leave the value unscaled")
+			f.Report("/values/"+escapePointer(name)+"/scale", scaleZero.New())
 		}
 	}
 	return f

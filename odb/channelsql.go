@@ -6,6 +6,17 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var notColumnName = message.Template{Code: "sql_column_name", Text: "must be a column name"}
+
+var (
+	sqlBody         = message.Template{Code: "sql_body", Text: "must be auto or json unless sql.body_column is set"}
+	sqlStartAfter   = message.Template{Code: "sql_start_after", Text: "must be set if and only if sql.start is after"}
+	sqlColumnShared = message.Template{Code: "sql_column_shared", Text: "must be a separate column, because the channel overwrites it"}
 )
 
 // SQLSource holds the settings of a channel with the transport sql.
@@ -51,11 +62,11 @@ func bracketAdvice(name string) string {
 func (s *ChannelSpec) validateSQL(f *Faults) {
 	q := &s.SQL
 	if q.Table != "" && !sqlTableName().MatchString(q.Table) {
-		f.Add("/sql/table", "must be a table name such as outbox or sales.outbox, got %q%s", q.Table, bracketAdvice(q.Table))
+		f.Report("/sql/table", invalid.Syntax.New("subject", "a table name", "example", "outbox").Extended(" or sales.outbox, got %q%s", q.Table, bracketAdvice(q.Table)))
 	}
 	column := func(field, name string, optional bool) {
 		if (name != "" || !optional) && !sqlColumnName().MatchString(name) {
-			f.Add("/sql/"+field, "must be a column name, got %q%s", name, bracketAdvice(name))
+			f.Report("/sql/"+field, notColumnName.New().Extended(", got %q%s", name, bracketAdvice(name)))
 		}
 	}
 	column("id_column", q.IDColumn, false)
@@ -65,15 +76,15 @@ func (s *ChannelSpec) validateSQL(f *Faults) {
 		column("columns/"+strconv.Itoa(i), name, false)
 	}
 	if q.Every == 0 {
-		f.Add("/sql/every", "must be greater than 0")
+		f.Report("/sql/every", invalid.Positive.New())
 	}
 	if q.BodyColumn == "" && s.Body != "auto" && s.Body != "json" {
-		f.Add("/body", "must be auto or json unless sql.body_column is set")
+		f.Report("/body", sqlBody.New())
 	}
 	if q.Mode == "position" {
 		column("position_column", q.PositionColumn, true)
 		if (q.Start == "after") != (q.StartAfter != "") {
-			f.Add("/sql/start_after", "must be set if and only if sql.start is after")
+			f.Report("/sql/start_after", sqlStartAfter.New())
 		}
 		return
 	}
@@ -81,7 +92,7 @@ func (s *ChannelSpec) validateSQL(f *Faults) {
 	column("claimed_until_column", q.ClaimedUntilColumn, false)
 	column("done_column", q.DoneColumn, true)
 	if q.ClaimFor.Std() < 3*time.Second {
-		f.Add("/sql/claim_for", "must be at least 3s")
+		f.Report("/sql/claim_for", invalid.AtLeast.New("min", "3s"))
 	}
 	used := map[string]bool{}
 	for _, name := range []string{q.IDColumn, q.KeyColumn, q.BodyColumn} {
@@ -90,7 +101,7 @@ func (s *ChannelSpec) validateSQL(f *Faults) {
 	for _, written := range [][2]string{{"claimed_by_column", q.ClaimedByColumn}, {"claimed_until_column", q.ClaimedUntilColumn}, {"done_column", q.DoneColumn}} {
 		name := strings.ToLower(written[1])
 		if name != "" && used[name] {
-			f.Add("/sql/"+written[0], "must be a separate column, because the channel overwrites it")
+			f.Report("/sql/"+written[0], sqlColumnShared.New())
 		}
 		used[name] = true
 	}

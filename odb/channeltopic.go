@@ -1,5 +1,15 @@
 package odb
 
+import (
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	topicBody      = message.Template{Code: "topic_body", Text: "must be auto or json, because the messages of a topic are JSON"}
+	asyncBodyLimit = message.Template{Code: "async_body_limit", Text: "must be at most 4MiB with async, because each request is stored in the ODB"}
+)
+
 // TransportTopic is the transport of channels that subscribe to a durable topic.
 const TransportTopic = "topic"
 
@@ -25,15 +35,15 @@ func (s *ChannelSpec) Queued() bool {
 
 func (s *ChannelSpec) validateTopic(f *Faults) {
 	if s.Topic.Name == "" {
-		f.Add("/topic/name", "is required, for example orders")
+		f.Report("/topic/name", invalid.RequiredExample.New("example", "orders"))
 	} else if err := CheckName(s.Topic.Name); err != nil {
-		f.Add("/topic/name", "%v", err)
+		f.Report("/topic/name", message.Of(err))
 	}
 	if s.Body != "auto" && s.Body != "json" {
-		f.Add("/body", "must be auto or json, because the messages of a topic are JSON")
+		f.Report("/body", topicBody.New())
 	}
 	if s.Topic.PushTo != "" && s.Service != "zato.pubsub.push" {
-		f.Add("/topic/push_to", "requires service=zato.pubsub.push")
+		f.Report("/topic/push_to", invalid.Requires.New("other", "service=zato.pubsub.push"))
 	}
 	s.validateBacklog(f)
 }
@@ -44,7 +54,7 @@ func (s *ChannelSpec) validateAsync(f *Faults) {
 	}
 	conflict := func(field string, set bool, why string) {
 		if set {
-			f.Add(field, "cannot be combined with async: %s", why)
+			f.Report(field, invalid.Combined.New("other", "async").Extended(": %s", why))
 		}
 	}
 	conflict("/topic/name", s.Topic.Name != "", "the requests are stored for this channel only; call ctx.publish to reach a topic")
@@ -55,13 +65,13 @@ func (s *ChannelSpec) validateAsync(f *Faults) {
 	conflict("/pass_authorization", s.PassAuth, "credentials are not stored; authenticate callers with a security definition")
 	conflict("/status", s.Transport == TransportHTTP && s.Status != 200 && s.Status != 202, "the response is always 202")
 	if s.MaxBody > MaxTopicMessage {
-		f.Add("/max_body", "must be at most 4MiB with async, because each request is stored in the ODB")
+		f.Report("/max_body", asyncBodyLimit.New())
 	}
 	s.validateBacklog(f)
 }
 
 func (s *ChannelSpec) validateBacklog(f *Faults) {
 	if s.Topic.MaxBytes == 0 {
-		f.Add("/topic/max_bytes", "must be greater than 0")
+		f.Report("/topic/max_bytes", invalid.Positive.New())
 	}
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"signalbox.internal/odb/message"
 )
 
 // Limits of [ChannelSpec.Track].
@@ -61,7 +63,7 @@ func (s *ChannelSpec) validateTrack(f *Faults) {
 			_, err = ParseKeyPath(s.Track[name])
 		}
 		if err != nil {
-			f.Add("/track/"+escapePointer(name), "%v", err)
+			f.Report("/track/"+escapePointer(name), message.Of(err))
 		}
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"net/url"
 	"strconv"
 	"time"
+
+	"signalbox.internal/odb/invalid"
 )
 
 // UpgradeWebSocket is the [ChannelSpec.Upgrade] of an HTTP channel that accepts WebSocket connections.
@@ -28,7 +30,7 @@ type SocketRules struct {
 
 func (s *ChannelSpec) validateWebSocket(f *Faults) {
 	if w := &s.WebSocket; w.Heartbeat != "" && w.HeartbeatEvery.Std() < 100*time.Millisecond {
-		f.Add("/websocket/heartbeat_every", "must be at least 100ms")
+		f.Report("/websocket/heartbeat_every", invalid.AtLeast.New("min", "100ms"))
 	}
 }
 
@@ -38,7 +40,7 @@ func (s *ChannelSpec) validateUpgrade(f *Faults) {
 	}
 	conflict := func(field string, set bool, why string) {
 		if set {
-			f.Add(field, "cannot be combined with upgrade=websocket: %s", why)
+			f.Report(field, invalid.Combined.New("other", "upgrade=websocket").Extended(": %s", why))
 		}
 	}
 	conflict("/method", s.Method != http.MethodGet, "the handshake is a GET request")
@@ -47,11 +49,11 @@ func (s *ChannelSpec) validateUpgrade(f *Faults) {
 	conflict("/multipart", s.Multipart, "messages have no parts")
 	conflict("/compress", s.Compress, "messages are not compressed")
 	if s.Socket.PingEvery.Std() < 100*time.Millisecond {
-		f.Add("/socket/ping_every", "must be at least 100ms")
+		f.Report("/socket/ping_every", invalid.AtLeast.New("min", "100ms"))
 	}
 	for i, origin := range s.Socket.Origins {
 		if u, err := url.Parse(origin); origin != "*" && (err != nil || u.Host == "" || origin != u.Scheme+"://"+u.Host) {
-			f.Add("/socket/origins/"+strconv.Itoa(i), "must be * or an origin such as https://shop.example, got %q", origin)
+			f.Report("/socket/origins/"+strconv.Itoa(i), originSyntax.New().Extended(", got %q", origin))
 		}
 	}
 	checkSubprotocols(f, "/socket/subprotocols/", s.Socket.Subprotocols)

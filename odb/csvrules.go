@@ -1,12 +1,21 @@
 package odb
 
 import (
+	"fmt"
 	"regexp"
 	"strings"
 	"sync"
 	"unicode/utf8"
 
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/timezone"
+)
+
+var (
+	csvDateFormat = message.Template{Code: "csv_date_format", Text: "must be a day, month and year without a time, such as dd.MM.yyyy, MM/dd/yyyy or yyyyMMdd"}
+	csvDelimiter  = message.Template{Code: "csv_delimiter", Text: "must be auto, tab or a single character such as ;"}
+	csvQuote      = message.Template{Code: "csv_quote", Text: "must be auto, none or a single character other than the delimiter"}
 )
 
 // CSVRules say how the tables that a channel takes are written.
@@ -69,20 +78,20 @@ func (r CSVRules) validate(f *Faults) {
 		f.Add("/csv/decimal", "must be comma or point, got %q", r.Decimal)
 	}
 	if r.DateFormat != "" && !dateFormat().MatchString(r.DateFormat) {
-		f.Add("/csv/date_format", "must be a day, month and year without a time, such as dd.MM.yyyy, MM/dd/yyyy or yyyyMMdd, got %q", r.DateFormat)
+		f.Report("/csv/date_format", csvDateFormat.New().Extended(", got %q", r.DateFormat))
 	}
 	if r.Zone != "" {
 		if _, err := timezone.Load(r.Zone); err != nil {
-			f.Add("/csv/zone", "must be an IANA time zone such as Europe/Berlin or UTC, got %.60q", r.Zone)
+			f.Report("/csv/zone", invalid.Zone.New("example", "Europe/Berlin", "value", fmt.Sprintf("%.60q", r.Zone)))
 		}
 	}
 	separator, quote := r.Separator(), r.Around()
 	oneOrNamed := utf8.RuneCountInString(r.Delimiter) <= 1 || strings.Contains(" auto tab \\t ", " "+r.Delimiter+" ")
 	if !oneOrNamed || separator == utf8.RuneError || strings.ContainsRune("\"\r\n", separator) {
-		f.Add("/csv/delimiter", "must be auto, tab or a single character such as ;, got %q", r.Delimiter)
+		f.Report("/csv/delimiter", csvDelimiter.New().Extended(", got %q", r.Delimiter))
 	}
 	oneOrNamed = len(r.Quote) <= 1 || strings.Contains(" auto none ", " "+r.Quote+" ")
 	if !oneOrNamed || strings.ContainsRune("\r\n", quote) || quote != 0 && quote == separator {
-		f.Add("/csv/quote", "must be auto, none or a single character other than the delimiter, got %q", r.Quote)
+		f.Report("/csv/quote", csvQuote.New().Extended(", got %q", r.Quote))
 	}
 }

@@ -115,6 +115,6 @@ func (s *ChannelSpec) validateDeclared(f *Faults) {
 
 func validateWith(settings protocol.Settings, spec Spec, f *Faults) {
 	if settings.Validate != nil {
-		settings.Validate(spec, func(pointer, message string) { f.Add(pointer, "%s", message) })
+		settings.Validate(spec, f.Report)
 	}
 }

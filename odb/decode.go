@@ -10,6 +10,15 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	unknownField = message.Template{Code: "setting_unknown", Text: "unknown field {name}"}
+	inapplicable = message.Template{Code: "setting_inapplicable", Text: "{name} applies only when {details}"}
+	notObject    = message.Template{Code: "setting_object", Text: "must be an object"}
 )
 
 // Decode reads the spec of a kind: strictly (an unknown field is a fault that
@@ -54,9 +63,7 @@ func objectFaults(v reflect.Value, fields []Field, at string) Faults {
 		}
 		object, here := f.valueIn(v), at+"/"+f.Name
 		if checked, ok := reflect.TypeAssert[Spec](object.Addr()); ok {
-			for _, fault := range checked.Validate() {
-				all.Add(here+fault.Pointer, "%s", fault.Message)
-			}
+			all = append(all, checked.Validate().In(here)...)
 		}
 		all = append(all, objectFaults(object, f.Fields, here)...)
 	}
@@ -135,7 +142,7 @@ func (d *decoder) object(obj map[string]any, fields []Field, v reflect.Value, at
 	}
 	for _, key := range sortedKeys(obj) {
 		if !slices.ContainsFunc(fields, func(f Field) bool { return f.Name == key }) {
-			d.faults.Add(at+"/"+escapePointer(key), "unknown field %q%s", key, didYouMean(key, fieldNames(fields)))
+			d.faults.Report(at+"/"+escapePointer(key), unknownField.New("name", strconv.Quote(key)).Extended("%s", didYouMean(key, fieldNames(fields))))
 		}
 	}
 }
@@ -144,7 +151,8 @@ func (d *decoder) object(obj map[string]any, fields []Field, v reflect.Value, at
 func (d *decoder) field(value any, f *Field, v reflect.Value, at string) {
 	if choice, ok := f.choice(v); !ok {
 		if value != nil && choice != "" {
-			d.faults = append(d.faults, Fault{Pointer: at + "/" + f.Name, Message: f.Name + " applies only when " + f.Condition(), Code: codeInapplicable})
+			n := inapplicable.New("name", f.Name, "details", f.Condition())
+			d.faults = append(d.faults, Fault{Pointer: at + "/" + f.Name, Message: n.Text, Cause: n.Cause, Code: codeInapplicable})
 		} else if value != nil {
 			d.ignored.Add(at+"/"+f.Name, "%s is ignored, because it applies only when %s", f.Name, f.Condition())
 		}
@@ -165,7 +173,7 @@ func (d *decoder) field(value any, f *Field, v reflect.Value, at string) {
 	case f.Default != "":
 		setDefault(f, to)
 	case f.Required:
-		d.faults.Add(at+"/"+f.Name, "%s is required", f.Name)
+		d.faults.Report(at+"/"+f.Name, invalid.FieldRequired.New("field", f.Name))
 	}
 }
 
@@ -192,7 +200,7 @@ func (d *decoder) value(value any, f *Field, to reflect.Value, at string) {
 			list = []any{value}
 		}
 		if f.Required && len(list) == 0 {
-			d.faults.Add(at, "%s is required", f.Name)
+			d.faults.Report(at, invalid.FieldRequired.New("field", f.Name))
 		}
 		to.Set(reflect.MakeSlice(to.Type(), len(list), len(list)))
 		for i, v := range list {
@@ -201,7 +209,7 @@ func (d *decoder) value(value any, f *Field, to reflect.Value, at string) {
 	case TypeObject:
 		obj, ok := value.(map[string]any)
 		if !ok {
-			d.faults.Add(at, "must be an object, got %s", jsonType(value))
+			d.faults.Report(at, notObject.New().Extended(", got %s", jsonType(value)))
 			return
 		}
 		d.object(obj, f.Fields, to, at)
@@ -212,8 +220,8 @@ func (d *decoder) value(value any, f *Field, to reflect.Value, at string) {
 		}
 		d.texts(value, f, to, at)
 	default:
-		if msg := scalar(value, f, to); msg != "" {
-			d.faults.Add(at, "%s", msg)
+		if fault := scalar(value, f, to); fault != nil {
+			d.faults.Report(at, fault)
 			d.unsure = d.unsure || len(f.Enum) > 0
 		}
 	}
@@ -224,7 +232,7 @@ func (d *decoder) value(value any, f *Field, to reflect.Value, at string) {
 func (d *decoder) texts(value any, f *Field, to reflect.Value, at string) {
 	obj, ok := value.(map[string]any)
 	if !ok {
-		d.faults.Add(at, "must be an object with string values, got %s", jsonType(value))
+		d.faults.Report(at, notObject.New().Extended(" with string values, got %s", jsonType(value)))
 		return
 	}
 	out := make(map[string]string, len(obj))
@@ -245,7 +253,7 @@ func (d *decoder) texts(value any, f *Field, to reflect.Value, at string) {
 				d.reference(s, key, out, at)
 				continue
 			}
-			d.faults.Add(at+"/"+escapePointer(key), "must be a string, got %s", jsonType(v))
+			d.faults.Report(at+"/"+escapePointer(key), notText.New().Extended(", got %s", jsonType(v)))
 		}
 	}
 	to.Set(reflect.ValueOf(out))
@@ -254,8 +262,8 @@ func (d *decoder) texts(value any, f *Field, to reflect.Value, at string) {
 // reference puts a secret's reference into a map of texts.
 func (d *decoder) reference(ref map[string]any, key string, out map[string]string, at string) {
 	var s Secret
-	if msg := secret(ref, reflect.ValueOf(&s).Elem()); msg != "" {
-		d.faults.Add(at+"/"+escapePointer(key), "%s", msg)
+	if fault := secret(ref, reflect.ValueOf(&s).Elem()); fault != nil {
+		d.faults.Report(at+"/"+escapePointer(key), fault)
 		return
 	}
 	out[key] = credentialText(key, s)

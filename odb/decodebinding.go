@@ -6,6 +6,24 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	variableForCredential = message.Template{
+		Code: "variable_for_credential",
+		Text: "cannot use a variable: the entry is a credential, and variables are not encrypted",
+	}
+	variableIsCredential = message.Template{
+		Code: "variable_is_credential",
+		Text: "the value is a credential, but variables are not encrypted; enter it in the definition",
+	}
+	variableQueryCredential = message.Template{
+		Code: "variable_query_credential",
+		Text: "the URL's query contains a credential, but variables are not encrypted; move it to the field query",
+	}
 )
 
 // CodeUndefinedVariable is the code of a [Fault] whose field is bound to a variable that does not exist.
@@ -48,7 +66,8 @@ func (d *decoder) resolved(value any, f *Field, at string) (any, bool) {
 	}
 	d.bound = append(d.bound, binding{Pointer: at, Name: name, Value: JSON(plainJSON(value))})
 	if value == nil {
-		d.faults = append(d.faults, Fault{Pointer: at, Code: CodeUndefinedVariable, Message: fmt.Sprintf("variable %q does not exist; create it first", name)})
+		n := invalid.Missing.New("kind", KindVariable, "name", name).Extended("; create it first")
+		d.faults = append(d.faults, Fault{Pointer: at, Code: CodeUndefinedVariable, Message: n.Text, Cause: n.Cause})
 	}
 	return value, value != nil
 }
@@ -81,13 +100,13 @@ func (d *decoder) entry(key string, value any, f *Field, at string) (any, bool) 
 		return value, true
 	}
 	if f.Credentials && IsCredential(key) {
-		d.faults.Add(at, "cannot use a variable: the entry is a credential, and variables are not encrypted")
+		d.faults.Report(at, variableForCredential.New())
 		return nil, false
 	}
 	value, ok := d.resolved(value, f, at)
 	text, _ := value.(string)
 	if _, secret := credentialAt(key, text); secret && f.Credentials {
-		d.faults.Add(at, "the value is a credential, but variables are not encrypted; enter it in the definition")
+		d.faults.Report(at, variableIsCredential.New())
 		return nil, false
 	}
 	return value, ok
@@ -107,7 +126,7 @@ func (d *decoder) tidy(spec Spec) {
 	}
 	url := outgoing.URL
 	if t.tidy(); outgoing.URL != url {
-		d.faults.Add("/url", "the URL's query contains a credential, but variables are not encrypted; move it to the field query")
+		d.faults.Report("/url", variableQueryCredential.New())
 	}
 }
 
@@ -117,6 +136,7 @@ func (d *decoder) nameVariables() {
 		j := slices.IndexFunc(d.bound, func(b binding) bool { return within(f.Pointer, b.Pointer) })
 		if j >= 0 && f.Code == "" {
 			d.faults[i].Message = fmt.Sprintf("variable %q: %s", d.bound[j].Name, f.Message)
+			d.faults[i].Cause = f.Cause.With("variable", d.bound[j].Name)
 		}
 	}
 }

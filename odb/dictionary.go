@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"signalbox.internal/odb/message"
 )
 
 // DictionarySpec translates the codes of one system into those of another.
@@ -24,7 +26,7 @@ const MaxDictionary = 1 << 20
 func (s *DictionarySpec) Validate() Faults {
 	var f Faults
 	if _, _, err := s.Rows(); err != nil {
-		f.Add("/table", "%v", err)
+		f.Report("/table", message.Of(err))
 	}
 	return f
 }

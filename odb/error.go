@@ -114,6 +114,12 @@ func (f *Faults) Report(pointer string, n *message.Notice) {
 	*f = append(*f, Fault{Pointer: pointer, Message: n.Text, Cause: n.Cause})
 }
 
+// FaultAt returns an error as the only fault, with its cause if it has one.
+func FaultAt(pointer string, err error) (f Faults) {
+	f.Report(pointer, message.Of(err))
+	return f
+}
+
 // Error lists the faults in one line.
 func (f Faults) Error() string {
 	parts := make([]string, len(f))

@@ -7,6 +7,26 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	identityNoRoles     = message.Template{Code: "identity_no_roles", Text: "must map at least one group to a role, such as esb-admins: admin"}
+	identityRole        = message.Template{Code: "identity_role", Text: "must map a group to viewer, support, operator, developer or admin"}
+	identityIssuer      = message.Template{Code: "identity_issuer", Text: "must be a URL without credentials or a query, such as https://id.example.com"}
+	identityNeedsHTTPS  = message.Template{Code: "identity_needs_https", Text: "must use https, unless its host is a loopback address such as 127.0.0.1"}
+	identityConsoleURL  = message.Template{Code: "identity_console_url", Text: "must be an https URL without a path, such as https://node1.example.com:8183"}
+	identityParam       = message.Template{Code: "identity_param", Text: "cannot be set here, because the sign-in flow controls it"}
+	identityClaim       = message.Template{Code: "identity_claim", Text: "must name a claim, such as groups"}
+	identityClaimValues = message.Template{Code: "identity_claim_values", Text: "must map a claim to its accepted values, such as acr: mfa"}
+	identityUserFilter  = message.Template{Code: "identity_user_filter", Text: "must contain :username, as in (uid=:username)"}
+	identityGroupFilter = message.Template{Code: "identity_group_filter", Text: "must contain :dn or :uid, as in (member=:dn)"}
+	identityGroupBase   = message.Template{
+		Code: "identity_group_base",
+		Text: "is required unless every group in roles is a full DN, because a group of the same name anywhere in the directory would grant the role",
+	}
 )
 
 // The values of [IdentitySpec.Type].
@@ -66,15 +86,15 @@ func (s *IdentitySpec) Validate() Faults {
 		s.validateLDAP(&f)
 	}
 	if len(s.Roles) == 0 {
-		f.Add("/roles", "must map at least one group to a role, such as esb-admins: admin")
+		f.Report("/roles", identityNoRoles.New())
 	}
 	for _, group := range sortedKeys(s.Roles) {
 		if role := s.Roles[group]; group == "" || Role(role).Level() == 0 {
-			f.Add("/roles/"+escapePointer(group), "must map a group to viewer, support, operator, developer or admin, got %.40q", role)
+			f.Report("/roles/"+escapePointer(group), identityRole.New().Extended(", got %.40q", role))
 		}
 	}
 	if s.Recheck.Std() < 5*time.Minute || s.Recheck.Std() > 12*time.Hour {
-		f.Add("/recheck", "must be from 5m to 12h, got %s", s.Recheck)
+		f.Report("/recheck", invalid.FromTo.New("min", "5m", "max", "12h").Extended(", got %s", s.Recheck))
 	}
 	return f
 }
@@ -83,19 +103,19 @@ func (s *IdentitySpec) validateOIDC(f *Faults) {
 	u, err := url.Parse(s.Issuer)
 	switch {
 	case err != nil || !isHTTPURL(u) || u.User != nil || strings.ContainsAny(s.Issuer, "?#"):
-		f.Add("/issuer", "must be a URL without credentials or a query, such as https://id.example.com")
+		f.Report("/issuer", identityIssuer.New())
 	case u.Scheme != "https" && !isLoopbackAddress(u.Hostname()):
-		f.Add("/issuer", "must use https, unless its host is a loopback address such as 127.0.0.1")
+		f.Report("/issuer", identityNeedsHTTPS.New())
 	}
 	for i, address := range s.ConsoleURLs {
 		u, err := url.Parse(address)
 		if err != nil || u.Hostname() == "" || strings.TrimSuffix(address, "/") != "https://"+u.Host {
-			f.Add("/console_urls/"+strconv.Itoa(i), "must be an https URL without a path, such as https://node1.example.com:8183")
+			f.Report("/console_urls/"+strconv.Itoa(i), identityConsoleURL.New())
 		}
 	}
 	for i, network := range s.Allow {
 		if _, err := ParsePrefix(network); err != nil {
-			f.Add("/allow/"+strconv.Itoa(i), "%v", err)
+			f.Report("/allow/"+strconv.Itoa(i), message.Of(err))
 		}
 	}
 	reserved := []string{
@@ -104,24 +124,24 @@ func (s *IdentitySpec) validateOIDC(f *Faults) {
 	}
 	for _, name := range sortedKeys(s.Params) {
 		if slices.Contains(reserved, name) {
-			f.Add("/params/"+escapePointer(name), "cannot be set here, because the sign-in flow controls it")
+			f.Report("/params/"+escapePointer(name), identityParam.New())
 		}
 	}
 	if s.GroupsClaim == "" {
-		f.Add("/groups_claim", "must name a claim, such as groups")
+		f.Report("/groups_claim", identityClaim.New())
 	}
 	for _, name := range sortedKeys(s.RequiredClaims) {
 		if name == "" || strings.TrimSpace(s.RequiredClaims[name]) == "" {
-			f.Add("/required_claims/"+escapePointer(name), "must map a claim to its accepted values, such as acr: mfa")
+			f.Report("/required_claims/"+escapePointer(name), identityClaimValues.New())
 		}
 	}
 	if s.MaxAge != 0 && s.MaxAge.Std() < time.Second {
-		f.Add("/max_age", "must be at least 1s, got %s", s.MaxAge)
+		f.Report("/max_age", invalid.AtLeast.New("min", "1s").Extended(", got %s", s.MaxAge))
 	}
 	s.TLS.rejectMode(f, "the scheme of issuer decides whether TLS is used")
 	_ = EachSecret(s, func(pointer string, secret *Secret) error { // the function returns no error
 		if secret.IsOutside() {
-			f.Add(pointer, "cannot be an env:, file: or cred: reference, because developers can read those; enter the secret itself, which is encrypted at rest")
+			f.Report(pointer, invalid.SecretReference.New("subject", "secret"))
 		}
 		return nil
 	})
@@ -129,17 +149,17 @@ func (s *IdentitySpec) validateOIDC(f *Faults) {
 
 func (s *IdentitySpec) validateLDAP(f *Faults) {
 	if !strings.Contains(s.UserFilter, ":username") {
-		f.Add("/user_filter", "must contain :username, as in (uid=:username)")
+		f.Report("/user_filter", identityUserFilter.New())
 	}
 	if !strings.Contains(s.GroupFilter, "=:dn") && !strings.Contains(s.GroupFilter, "=:uid") {
-		f.Add("/group_filter", "must contain :dn or :uid, as in (member=:dn)")
+		f.Report("/group_filter", identityGroupFilter.New())
 	}
 	shortNames := slices.ContainsFunc(sortedKeys(s.Roles), func(group string) bool { return !strings.Contains(group, "=") })
 	switch {
 	case s.GroupBase != "" && !strings.Contains(s.GroupBase, "="):
-		f.Add("/group_base", "must be a distinguished name such as ou=groups,dc=example,dc=com")
+		f.Report("/group_base", invalid.Syntax.New("subject", "a distinguished name", "example", "ou=groups,dc=example,dc=com"))
 	case s.GroupBase == "" && shortNames:
-		f.Add("/group_base", "is required unless every group in roles is a full DN, because a group of the same name anywhere in the directory would grant the role")
+		f.Report("/group_base", identityGroupBase.New())
 	}
 }
 

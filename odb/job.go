@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/timetable"
 )
 
@@ -102,7 +103,7 @@ func (s *JobSpec) Validate() Faults {
 	_, bad := timetable.New(own.Rule("", nil))
 	var f Faults
 	for _, fault := range bad {
-		f.Add("/"+fault.Field, "%s", fault.Text)
+		f.Report("/"+fault.Field, &fault.Notice)
 	}
 	return f
 }
@@ -111,7 +112,7 @@ func (s *JobSpec) Validate() Faults {
 func (s *CalendarSpec) Validate() Faults {
 	var f Faults
 	if _, err := timetable.ParseDays(s.Days); err != nil {
-		f.Add("/days", "%s", err.Error())
+		f.Report("/days", message.Of(err))
 	}
 	return f
 }

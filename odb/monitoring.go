@@ -8,8 +8,15 @@ import (
 	"strings"
 	"sync"
 
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/timezone"
 )
+
+var consoleURLSyntax = message.Template{
+	Code: "console_url_syntax",
+	Text: "must be an http or https URL of at most 200 bytes without credentials, query or fragment, such as https://signalbox.example.com",
+}
 
 // MonitoringSpec says what the nodes remember of what came through them, and whom they
 // tell. A cluster has at most one; without it the defaults hold.
@@ -69,16 +76,16 @@ const leastRoom = 1 << 20
 func (s *MonitoringSpec) Validate() Faults {
 	var f Faults
 	if _, err := timezone.Load(s.Zone); err != nil {
-		f.Add("/zone", "%v", err)
+		f.Report("/zone", message.Of(err))
 	}
 	if s.ConsoleURL != "" && !isConsoleURL(s.ConsoleURL) {
-		f.Add("/console_url", "must be an http or https URL of at most 200 bytes without credentials, query or fragment, such as https://signalbox.example.com")
+		f.Report("/console_url", consoleURLSyntax.New())
 	}
 	if s.Messages.Size < leastRoom {
-		f.Add("/messages/size", "must be at least 1MiB, got %s", s.Messages.Size)
+		f.Report("/messages/size", invalid.AtLeast.New("min", "1MiB").Extended(", got %s", s.Messages.Size))
 	}
 	if s.Logs.Size < leastRoom {
-		f.Add("/logs/size", "must be at least 1MiB, got %s", s.Logs.Size)
+		f.Report("/logs/size", invalid.AtLeast.New("min", "1MiB").Extended(", got %s", s.Logs.Size))
 	}
 	for _, component := range sortedKeys(s.Logs.Levels) {
 		if level := s.Logs.Levels[component]; !slices.Contains([]string{"debug", "info", "warn", "error"}, level) {
@@ -87,17 +94,17 @@ func (s *MonitoringSpec) Validate() Faults {
 	}
 	for i, a := range s.Traces.Allow {
 		if _, err := ParsePrefix(a); err != nil {
-			f.Add("/traces/allow/"+strconv.Itoa(i), "%v", err)
+			f.Report("/traces/allow/"+strconv.Itoa(i), message.Of(err))
 		}
 	}
 	if s.Traces.CA != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(s.Traces.CA)) {
-		f.Add("/traces/ca", "contains no PEM certificate")
+		f.Report("/traces/ca", invalid.NoPEM.New())
 	}
 	s.Traces.validateClientCertificate(&f)
 	if s.Traces.Endpoint != "" {
 		u, err := url.Parse(s.Traces.Endpoint)
 		if err != nil || u.Host == "" || !strings.HasPrefix(u.Scheme, "http") || u.User != nil {
-			f.Add("/traces/endpoint", "must be a URL such as https://collector.example:4318/v1/traces; put credentials in headers")
+			f.Report("/traces/endpoint", invalid.URL.New("example", "https://collector.example:4318/v1/traces").Extended("; put credentials in headers"))
 		}
 	}
 	return f
@@ -108,9 +115,9 @@ func (r *TraceRules) validateClientCertificate(f *Faults) {
 	switch {
 	case r.Cert == "" && r.Key.IsZero():
 	case r.Cert == "" || r.Key.IsZero():
-		f.Add("/traces/key", "a client certificate and its key must be set together")
+		f.Report("/traces/key", invalid.ClientKeyPair.New())
 	case !x509.NewCertPool().AppendCertsFromPEM([]byte(r.Cert)):
-		f.Add("/traces/cert", "contains no PEM certificate")
+		f.Report("/traces/cert", invalid.NoPEM.New())
 	}
 }
 

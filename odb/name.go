@@ -2,11 +2,23 @@ package odb
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
+
+	"signalbox.internal/odb/message"
+)
+
+var (
+	nameEmpty     = message.Template{Code: "setting_required", Text: "the name is empty"}
+	nameTooLong   = message.Template{Code: "setting_max_length", Text: "the name has more than {max} characters"}
+	nameCharacter = message.Template{
+		Code: "name_character",
+		Text: "the name {name} has the invalid character {character} at {position}; a name starts with a letter or a digit and may contain letters, digits, spaces and any of ._-:()@+",
+	}
 )
 
 // MaxName is the longest name of a definition, in characters.
@@ -22,16 +34,16 @@ func CleanName(name string) string { return norm.NFC.String(strings.TrimSpace(na
 func CheckName(name string) error {
 	switch {
 	case name == "":
-		return fmt.Errorf("the name is empty")
+		return nameEmpty.New()
 	case name != CleanName(name):
 		return fmt.Errorf("the name %q has leading or trailing whitespace or is not in Unicode form NFC", name)
 	case utf8.RuneCountInString(name) > MaxName:
-		return fmt.Errorf("the name has more than %d characters", MaxName)
+		return nameTooLong.New("max", strconv.Itoa(MaxName))
 	}
 	for i, r := range name {
 		plain := unicode.IsLetter(r) || unicode.IsDigit(r)
 		if !plain && (i == 0 || !unicode.IsMark(r) && !strings.ContainsRune(" ._-:()@+", r)) {
-			return fmt.Errorf("the name %q has the invalid character %q at %d; a name starts with a letter or a digit and may contain letters, digits, spaces and any of ._-:()@+", name, r, i)
+			return nameCharacter.New("name", strconv.Quote(name), "character", strconv.QuoteRune(r), "position", strconv.Itoa(i))
 		}
 	}
 	return nil

@@ -1,10 +1,19 @@
 package odb
 
 import (
+	"fmt"
 	"net/mail"
 	"net/url"
 	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	notRulePattern   = message.Template{Code: "notifier_rule_pattern", Text: "must be a rule name or a pattern of at most 256 bytes, got {value}"}
+	notObjectPattern = message.Template{Code: "notifier_object_pattern", Text: "must be KIND/NAME or a pattern of at most 256 bytes, got {value}"}
 )
 
 // The values of [NotifierSpec.Type].
@@ -50,26 +59,26 @@ const maxNotifierList = 100
 // Validate implements [Spec].
 func (s *NotifierSpec) Validate() Faults {
 	var f Faults
-	checkList := func(field string, list []string, valid func(string) bool, expected string) {
+	checkList := func(field string, list []string, valid func(string) bool, fault func(quoted string) *message.Notice) {
 		if len(list) > maxNotifierList {
-			f.Add("/"+field, "must have at most %d entries, got %d", maxNotifierList, len(list))
+			f.Report("/"+field, invalid.MaxEntries.New("max", strconv.Itoa(maxNotifierList)).Extended(", got %d", len(list)))
 			return
 		}
 		for i, item := range list {
 			if !valid(item) {
-				f.Add("/"+field+"/"+strconv.Itoa(i), "must be %s, got %.100q", expected, item)
+				f.Report("/"+field+"/"+strconv.Itoa(i), fault(fmt.Sprintf("%.100q", item)))
 			}
 		}
 	}
 	isPattern := func(text string) bool { return strings.TrimSpace(text) != "" && len(text) <= 256 }
-	checkList("rules", s.Rules, isPattern, "a rule name or a pattern of at most 256 bytes")
-	checkList("objects", s.Objects, isPattern, "KIND/NAME or a pattern of at most 256 bytes")
-	checkList("to", s.To, isMailAddress, "a mail address such as ops@example.com")
+	checkList("rules", s.Rules, isPattern, func(v string) *message.Notice { return notRulePattern.New("value", v) })
+	checkList("objects", s.Objects, isPattern, func(v string) *message.Notice { return notObjectPattern.New("value", v) })
+	checkList("to", s.To, isMailAddress, func(v string) *message.Notice { return invalid.Mail.New("example", "ops@example.com", "value", v) })
 	if s.From != "" && !isMailAddress(s.From) {
-		f.Add("/from", "must be a mail address such as signalbox@example.com, got %.100q", s.From)
+		f.Report("/from", invalid.Mail.New("example", "signalbox@example.com", "value", fmt.Sprintf("%.100q", s.From)))
 	}
 	if s.Timeout == 0 {
-		f.Add("/timeout", "must be greater than 0")
+		f.Report("/timeout", invalid.Positive.New())
 	}
 	if s.Type == NotifierWebhook {
 		s.validateWebhook(&f)
@@ -86,21 +95,21 @@ func isMailAddress(text string) bool {
 func (s *NotifierSpec) validateWebhook(f *Faults) {
 	if text := s.URL.Clear(); text != "" {
 		if u, err := url.Parse(strings.TrimSpace(text)); err != nil || !isHTTPURL(u) {
-			f.Add("/url", "must be a URL such as https://hooks.example.com/TOKEN")
+			f.Report("/url", invalid.URL.New("example", "https://hooks.example.com/TOKEN"))
 		}
 	}
 	for _, name := range sortedKeys(s.Headers) {
 		if !validHeader(name, s.Headers[name]) {
-			f.Add("/headers/"+escapePointer(name), "is not a valid header")
+			f.Report("/headers/"+escapePointer(name), invalid.Header.New())
 		}
 	}
 	for i, network := range s.Allow {
 		if _, err := ParsePrefix(network); err != nil {
-			f.Add("/allow/"+strconv.Itoa(i), "%v", err)
+			f.Report("/allow/"+strconv.Itoa(i), message.Of(err))
 		}
 	}
 	if (s.TLS.Cert == "") != s.TLS.Key.IsZero() {
-		f.Add("/tls/key", "a client certificate and its key must be set together")
+		f.Report("/tls/key", invalid.ClientKeyPair.New())
 	}
 	s.TLS.rejectMode(f, "the scheme of the URL decides whether TLS is used")
 }

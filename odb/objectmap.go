@@ -9,7 +9,7 @@ import (
 func (d *decoder) objectMap(value any, f *Field, to reflect.Value, at string) {
 	obj, ok := value.(map[string]any)
 	if !ok {
-		d.faults.Add(at, "must be an object, got %s", jsonType(value))
+		d.faults.Report(at, notObject.New().Extended(", got %s", jsonType(value)))
 		return
 	}
 	to.Set(reflect.MakeMap(to.Type()))

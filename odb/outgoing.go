@@ -4,7 +4,10 @@ import (
 	"strconv"
 
 	"signalbox.internal/odb/keypair"
+	"signalbox.internal/odb/message"
 )
+
+var tlsVersionOrder = message.Template{Code: "tls_version_order", Text: "must not be lower than min_version"}
 
 // OutgoingSpec is a connection to another system, used by services by its name. Its
 // type is a protocol. What only one type has is an object named after it: a field here, or
@@ -110,7 +113,7 @@ const (
 func (r *TLSRules) Validate() Faults {
 	var f Faults
 	if r.MinVersion == "1.3" && r.MaxVersion == "1.2" {
-		f.Add("/max_version", "must not be lower than min_version")
+		f.Report("/max_version", tlsVersionOrder.New())
 	}
 	return f
 }
@@ -137,7 +140,7 @@ func (s *OutgoingSpec) Validate() Faults {
 	var f Faults
 	for i, a := range s.Allow {
 		if _, err := ParsePrefix(a); err != nil {
-			f.Add("/allow/"+strconv.Itoa(i), "%v", err)
+			f.Report("/allow/"+strconv.Itoa(i), message.Of(err))
 		}
 	}
 	switch s.Type {

@@ -1,6 +1,18 @@
 package odb
 
-import "time"
+import (
+	"strconv"
+	"time"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	amqpUserMissing = message.Template{Code: "amqp_user_missing", Text: "is required unless amqp.auth is external"}
+	amqpExternal    = message.Template{Code: "amqp_external", Text: "external requires TLS with a client certificate; set tls.cert and tls.key"}
+	amqpVhost       = message.Template{Code: "amqp_vhost", Text: "is required; the default virtual host is /"}
+)
 
 // AMQPConnection holds the settings of an outgoing connection of type amqp.
 type AMQPConnection struct {
@@ -25,7 +37,7 @@ const amqpNameLimit = 255
 
 func checkAMQPName(f *Faults, pointer, name string) {
 	if len(name) > amqpNameLimit {
-		f.Add(pointer, "must be at most %d bytes long", amqpNameLimit)
+		f.Report(pointer, invalid.MaxBytes.New("max", strconv.Itoa(amqpNameLimit)))
 	}
 }
 
@@ -34,18 +46,18 @@ func (s *OutgoingSpec) validateAMQP(f *Faults) {
 	a := &s.AMQP
 	switch {
 	case a.Auth != "external" && s.Username == "":
-		f.Add("/username", "is required unless amqp.auth is external")
+		f.Report("/username", amqpUserMissing.New())
 	case a.Auth == "external" && (s.TLS.Mode == TLSNone || s.TLS.Cert == ""):
-		f.Add("/amqp/auth", "external requires TLS with a client certificate; set tls.cert and tls.key")
+		f.Report("/amqp/auth", amqpExternal.New())
 	}
 	if a.VHost == "" {
-		f.Add("/amqp/vhost", "is required; the default virtual host is /")
+		f.Report("/amqp/vhost", amqpVhost.New())
 	}
 	if d := a.Heartbeat.Std(); d < time.Second || d > time.Hour {
-		f.Add("/amqp/heartbeat", "must be between 1s and 1h")
+		f.Report("/amqp/heartbeat", invalid.Between.New("min", "1s", "max", "1h"))
 	}
 	if a.MaxMessage == 0 {
-		f.Add("/amqp/max_message", "must be greater than 0")
+		f.Report("/amqp/max_message", invalid.Positive.New())
 	}
 	checkAMQPName(f, "/amqp/vhost", a.VHost)
 	checkAMQPName(f, "/amqp/exchange", a.Exchange)

@@ -3,7 +3,11 @@ package odb
 import (
 	"path"
 	"strings"
+
+	"signalbox.internal/odb/message"
 )
+
+var folderRoot = message.Template{Code: "folder_root", Text: "must be a folder path such as orders or /srv/orders, without .. or surrounding whitespace"}
 
 // FolderRules are what an outgoing connection of type folder leads to.
 type FolderRules struct {
@@ -18,6 +22,6 @@ func (r *FolderRules) Validate() Faults {
 	case !strings.HasPrefix(path.Clean(r.Root)+"/", "../"): // the same on every replica's operating system
 		return nil
 	}
-	f.Add("/root", "must be a folder path such as orders or /srv/orders, without .. or surrounding whitespace, got %q", r.Root)
+	f.Report("/root", folderRoot.New().Extended(", got %q", r.Root))
 	return f
 }

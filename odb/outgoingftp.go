@@ -1,6 +1,13 @@
 package odb
 
-import "strings"
+import (
+	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var noLineBreaks = message.Template{Code: "no_line_breaks", Text: "must not contain line breaks"}
 
 // FTPConnection holds the settings of an outgoing connection of type ftp. tls.mode selects
 // implicit TLS (required), explicit TLS (starttls) or none.
@@ -14,9 +21,9 @@ func (s *OutgoingSpec) validateFTP(f *Faults) {
 	s.validateServer(f, true)
 	validateRemoteFolder(f, "/ftp/folder", s.FTP.Folder)
 	if strings.ContainsAny(s.Username, "\x00\r\n") {
-		f.Add("/username", "must not contain line breaks")
+		f.Report("/username", noLineBreaks.New())
 	}
 	if strings.ContainsAny(s.FTP.Charset, "; \"\t") {
-		f.Add("/ftp/charset", "must be a character set such as windows-1252, got %q", s.FTP.Charset)
+		f.Report("/ftp/charset", invalid.Syntax.New("subject", "a character set", "example", "windows-1252").Extended(", got %q", s.FTP.Charset))
 	}
 }

@@ -4,6 +4,14 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	urlMalformed     = message.Template{Code: "url_malformed", Text: "is not a valid URL"}
+	urlHostParameter = message.Template{Code: "url_host_parameter", Text: "has a parameter in the host; parameters are allowed only in the path"}
 )
 
 // BreakerRules say when a circuit breaker opens and for how long.
@@ -14,29 +22,29 @@ type BreakerRules struct {
 
 func (s *OutgoingSpec) validateHTTP(f *Faults) {
 	if _, err := PathParams(s.URL); err != nil {
-		f.Add("/url", "%v", err)
+		f.Report("/url", message.Of(err))
 	}
 	u, err := url.Parse(strings.NewReplacer("{", "", "}", "").Replace(s.URL))
 	switch {
 	case err != nil:
-		f.Add("/url", "is not a valid URL")
+		f.Report("/url", urlMalformed.New())
 	case u.Scheme != "http" && u.Scheme != "https" || u.Host == "":
-		f.Add("/url", "must be a URL such as https://api.partner.example/v1, got %q", s.URL)
+		f.Report("/url", invalid.URL.New("example", "https://api.partner.example/v1").Extended(", got %q", s.URL))
 	case u.User != nil:
-		f.Add("/url", "must not contain credentials; put them in a security definition and reference it in the security field")
+		f.Report("/url", invalid.URLCredentials.New())
 	case strings.ContainsAny(beforePath(s.URL), "{}"):
-		f.Add("/url", "has a parameter in the host; parameters are allowed only in the path")
+		f.Report("/url", urlHostParameter.New())
 	}
 	for _, name := range sortedKeys(s.Headers) {
 		if !validHeader(name, s.Headers[name]) {
-			f.Add("/headers/"+escapePointer(name), "is not a valid header")
+			f.Report("/headers/"+escapePointer(name), invalid.Header.New())
 		}
 	}
 	if (s.TLS.Cert == "") != s.TLS.Key.IsZero() {
-		f.Add("/tls/key", "a client certificate and its key must be set together")
+		f.Report("/tls/key", invalid.ClientKeyPair.New())
 	}
 	if s.Timeout == 0 {
-		f.Add("/timeout", "must be greater than 0")
+		f.Report("/timeout", invalid.Positive.New())
 	}
 }
 

@@ -5,6 +5,18 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	kafkaName          = message.Template{Code: "kafka_name", Text: "must consist of 1 to 249 letters, digits, dots, underscores and hyphens"}
+	kafkaBroker        = message.Template{Code: "kafka_broker", Text: "must be one HOST:PORT, without a scheme or user name"}
+	kafkaNeedsSasl     = message.Template{Code: "kafka_needs_sasl", Text: "requires kafka.sasl to be plain, scram-sha-256 or scram-sha-512"}
+	kafkaExtensionName = message.Template{Code: "kafka_extension_name", Text: "must have a name that consists of letters and is not auth"}
+	asciiOnly          = message.Template{Code: "ascii_only", Text: "must consist of printable ASCII characters"}
+	kafkaNoStarttls    = message.Template{Code: "kafka_no_starttls", Text: "must be required or none, because Kafka has no STARTTLS"}
 )
 
 // KafkaConnection holds the settings of an outgoing connection of type kafka.
@@ -30,7 +42,7 @@ func CheckKafkaTopic(name string) error {
 
 func checkKafkaTopic(f *Faults, pointer, name string) {
 	if CheckKafkaTopic(name) != nil {
-		f.Add(pointer, "must consist of 1 to 249 letters, digits, dots, underscores and hyphens, got %q", name)
+		f.Report(pointer, kafkaName.New().Extended(", got %q", name))
 	}
 }
 
@@ -41,44 +53,44 @@ func (s *OutgoingSpec) validateKafka(f *Faults) {
 		number, errPort := strconv.ParseUint(port, 10, 16)
 		validPort := errPort == nil && number > 0
 		if err != nil || host == "" || !validPort || strings.ContainsAny(host, "/@, \t\r\n") {
-			f.Add("/kafka/brokers/"+strconv.Itoa(i), "must be one HOST:PORT, without a scheme or user name")
+			f.Report("/kafka/brokers/"+strconv.Itoa(i), kafkaBroker.New())
 		}
 	}
 	withPassword := k.SASL == "plain" || strings.HasPrefix(k.SASL, "scram")
 	switch {
 	case withPassword && s.Username == "":
-		f.Add("/username", "is required with kafka.sasl=%s", k.SASL)
+		f.Report("/username", invalid.RequiredWith.New("other", "kafka.sasl="+k.SASL))
 	case !withPassword && s.Username != "":
-		f.Add("/username", "requires kafka.sasl to be plain, scram-sha-256 or scram-sha-512")
+		f.Report("/username", kafkaNeedsSasl.New())
 	}
 	switch {
 	case k.SASL == "oauth" && s.Security == "":
-		f.Add("/security", "is required with kafka.sasl=oauth")
+		f.Report("/security", invalid.RequiredWith.New("other", "kafka.sasl=oauth"))
 	case k.SASL != "oauth" && s.Security != "":
-		f.Add("/security", "requires kafka.sasl=oauth")
+		f.Report("/security", invalid.Requires.New("other", "kafka.sasl=oauth"))
 	}
 	for _, name := range sortedKeys(k.SASLExtensions) { // RFC 7628, 3.1
 		at, value := "/kafka/sasl_extensions/"+escapePointer(name), k.SASLExtensions[name]
 		switch {
 		case name == "" || name == "auth" || strings.ContainsFunc(name, func(r rune) bool { return !isAlnum(r) || r <= '9' }):
-			f.Add(at, "must have a name that consists of letters and is not auth")
+			f.Report(at, kafkaExtensionName.New())
 		case value == "" || strings.ContainsFunc(value, func(r rune) bool { return r < ' ' || r > '~' }):
-			f.Add(at, "must consist of printable ASCII characters")
+			f.Report(at, asciiOnly.New())
 		}
 	}
 	if k.Topic != "" {
 		checkKafkaTopic(f, "/kafka/topic", k.Topic)
 	}
 	if len(k.ClientID) > 255 {
-		f.Add("/kafka/client_id", "must be at most 255 bytes long")
+		f.Report("/kafka/client_id", invalid.MaxBytes.New("max", "255"))
 	}
 	if k.MaxMessage < 1<<10 || k.MaxMessage > 64<<20 {
-		f.Add("/kafka/max_message", "must be between 1KiB and 64MiB")
+		f.Report("/kafka/max_message", invalid.Between.New("min", "1KiB", "max", "64MiB"))
 	}
 	if s.TLS.Mode == TLSStart {
-		f.Add("/tls/mode", "must be required or none, because Kafka has no STARTTLS")
+		f.Report("/tls/mode", kafkaNoStarttls.New())
 	}
 	if s.Timeout.Std() < time.Second {
-		f.Add("/timeout", "must be at least 1s")
+		f.Report("/timeout", invalid.AtLeast.New("min", "1s"))
 	}
 }

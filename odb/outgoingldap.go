@@ -4,7 +4,12 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 )
+
+var ldapAnonymous = message.Template{Code: "ldap_anonymous", Text: "is required with a password; omit both for anonymous access"}
 
 // LDAPConnection holds the settings of an outgoing connection of type ldap.
 type LDAPConnection struct {
@@ -21,16 +26,16 @@ func (s *OutgoingSpec) validateLDAP(f *Faults) {
 	s.validateServer(f, true)
 	for i, host := range s.LDAP.FallbackHosts {
 		if _, err := netip.ParseAddr(host); err != nil && (host == "" || strings.ContainsAny(host, ":/@ \t\r\n")) {
-			f.Add("/ldap/fallback_hosts/"+strconv.Itoa(i), "must be a host name or an IP address, without a scheme or port")
+			f.Report("/ldap/fallback_hosts/"+strconv.Itoa(i), invalid.Host.New().Extended(" or port"))
 		}
 	}
 	if s.LDAP.BaseDN != "" && !strings.Contains(s.LDAP.BaseDN, "=") {
-		f.Add("/ldap/base_dn", "must be a distinguished name such as dc=example,dc=com")
+		f.Report("/ldap/base_dn", invalid.Syntax.New("subject", "a distinguished name", "example", "dc=example,dc=com"))
 	}
 	if s.LDAP.MaxResult < 64<<10 {
-		f.Add("/ldap/max_result", "must be at least 64KiB")
+		f.Report("/ldap/max_result", invalid.AtLeast.New("min", "64KiB"))
 	}
 	if s.Username == "" && !s.Password.IsZero() {
-		f.Add("/username", "is required with a password; omit both for anonymous access")
+		f.Report("/username", ldapAnonymous.New())
 	}
 }

@@ -6,6 +6,14 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	mqttVersion    = message.Template{Code: "mqtt_version", Text: "must be 5 for MQTT 5, or 3 for MQTT 3.1.1"}
+	mqttClientName = message.Template{Code: "mqtt_client_name", Text: "must have 1 to 200 bytes and no control characters"}
 )
 
 // MQTTConnection holds the settings of an outgoing connection of type mqtt.
@@ -20,16 +28,16 @@ func (s *OutgoingSpec) validateMQTT(f *Faults) {
 	s.validateServer(f, false)
 	m := &s.MQTT
 	if m.Version != 3 && m.Version != 5 {
-		f.Add("/mqtt/version", "must be 5 for MQTT 5, or 3 for MQTT 3.1.1")
+		f.Report("/mqtt/version", mqttVersion.New())
 	}
 	if keep := m.KeepAlive.Std(); keep < time.Second || keep > math.MaxUint16*time.Second {
-		f.Add("/mqtt/keep_alive", "must be between 1s and 18h")
+		f.Report("/mqtt/keep_alive", invalid.Between.New("min", "1s", "max", "18h"))
 	}
 	if m.ClientID == "" || !ValidMQTTString(m.ClientID) || len(m.ClientID) > 200 {
-		f.Add("/mqtt/client_id", "must have 1 to 200 bytes and no control characters")
+		f.Report("/mqtt/client_id", mqttClientName.New())
 	}
 	if m.Version == 3 && s.Username == "" && !s.Password.IsZero() {
-		f.Add("/username", "is required with a password in MQTT 3.1.1")
+		f.Report("/username", invalid.RequiredWithPassword.New().Extended(" in MQTT 3.1.1"))
 	}
 }
 

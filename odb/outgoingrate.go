@@ -1,6 +1,16 @@
 package odb
 
-import "time"
+import (
+	"strconv"
+	"time"
+
+	"signalbox.internal/odb/message"
+)
+
+var (
+	ratePeriod    = message.Template{Code: "rate_period", Text: "must be between 1ms and 31 days"}
+	burstTooLarge = message.Template{Code: "burst_too_large", Text: "must not exceed requests ({max})"}
+)
 
 // OutgoingRateLimit limits the requests that all nodes together send through a connection.
 type OutgoingRateLimit struct {
@@ -16,10 +26,10 @@ func (r *OutgoingRateLimit) Validate() Faults {
 		return f
 	}
 	if per := r.Per.Std(); per < time.Millisecond || per > 31*24*time.Hour {
-		f.Add("/per", "must be between 1ms and 31 days")
+		f.Report("/per", ratePeriod.New())
 	}
 	if r.Burst > r.Requests {
-		f.Add("/burst", "must not exceed requests (%d)", r.Requests)
+		f.Report("/burst", burstTooLarge.New("max", strconv.Itoa(r.Requests)))
 	}
 	return f
 }

@@ -3,7 +3,12 @@ package odb
 import (
 	"regexp"
 	"strconv"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 )
+
+var notRedisCommand = message.Template{Code: "redis_command", Text: "must be @read, @write or a command such as GET or CONFIG GET"}
 
 // RedisConnection holds the settings of an outgoing connection of type redis.
 type RedisConnection struct {
@@ -19,10 +24,10 @@ func (s *OutgoingSpec) validateRedis(f *Faults) {
 	s.validateServer(f, false)
 	for i, name := range s.Redis.Commands {
 		if !redisCommand.MatchString(name) {
-			f.Add("/redis/commands/"+strconv.Itoa(i), "must be @read, @write or a command such as GET or CONFIG GET, got %q", name)
+			f.Report("/redis/commands/"+strconv.Itoa(i), notRedisCommand.New().Extended(", got %q", name))
 		}
 	}
 	if s.Redis.MaxReply < 1<<10 {
-		f.Add("/redis/max_reply", "must be at least 1KiB")
+		f.Report("/redis/max_reply", invalid.AtLeast.New("min", "1KiB"))
 	}
 }

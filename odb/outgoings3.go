@@ -1,6 +1,19 @@
 package odb
 
-import "strings"
+import (
+	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	s3Bucket        = message.Template{Code: "s3_bucket", Text: "must be a bucket name without a scheme or path"}
+	s3KmsKey        = message.Template{Code: "s3_kms_key", Text: "must be a key ID or ARN without spaces"}
+	s3TemporaryName = message.Template{Code: "s3_temporary_name", Text: "cannot be used with S3, where an object appears only when it is complete"}
+	s3TokenAlone    = message.Template{Code: "s3_token_alone", Text: "requires username and password, the access key that it belongs to"}
+	s3KeyMissing    = message.Template{Code: "s3_key_missing", Text: "is required with a secret access key; set it to the access key ID"}
+)
 
 // S3Connection holds the settings of an outgoing connection of type s3.
 type S3Connection struct {
@@ -18,24 +31,24 @@ func (s *OutgoingSpec) validateS3(f *Faults) {
 	s.validateServer(f, false)
 	validateRemoteFolder(f, "/s3/prefix", s.S3.Prefix)
 	if strings.ContainsAny(s.S3.Bucket, "/:?#@ \t\r\n") {
-		f.Add("/s3/bucket", "must be a bucket name without a scheme or path, got %q; put the path in s3.prefix", s.S3.Bucket)
+		f.Report("/s3/bucket", s3Bucket.New().Extended(", got %q; put the path in s3.prefix", s.S3.Bucket))
 	}
 	if s.S3.Region == "" || strings.ContainsAny(s.S3.Region, "/, \t\r\n") {
-		f.Add("/s3/region", "must be a region such as us-east-1, got %q", s.S3.Region)
+		f.Report("/s3/region", invalid.Syntax.New("subject", "a region", "example", "us-east-1").Extended(", got %q", s.S3.Region))
 	}
 	if s.S3.KMSKey != "" && s.S3.Encryption != "kms" {
-		f.Add("/s3/kms_key", "requires s3.encryption=kms")
+		f.Report("/s3/kms_key", invalid.Requires.New("other", "s3.encryption=kms"))
 	}
 	if strings.ContainsAny(s.S3.KMSKey, "\x00 \t\r\n") {
-		f.Add("/s3/kms_key", "must be a key ID or ARN without spaces")
+		f.Report("/s3/kms_key", s3KmsKey.New())
 	}
 	if s.Upload.TemporaryName != "" {
-		f.Add("/upload/temporary_name", "cannot be used with S3, where an object appears only when it is complete")
+		f.Report("/upload/temporary_name", s3TemporaryName.New())
 	}
 	if s.Username == "" && !s.S3.SessionToken.IsZero() {
-		f.Add("/s3/session_token", "requires username and password, the access key that it belongs to")
+		f.Report("/s3/session_token", s3TokenAlone.New())
 	}
 	if s.Username == "" && !s.Password.IsZero() {
-		f.Add("/username", "is required with a secret access key; set it to the access key ID")
+		f.Report("/username", s3KeyMissing.New())
 	}
 }

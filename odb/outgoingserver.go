@@ -3,7 +3,12 @@ package odb
 import (
 	"net/netip"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 )
+
+var noStarttls = message.Template{Code: "no_starttls", Text: "must be required or none, because {type} has no STARTTLS"}
 
 // validateServer checks the settings that protocols with a host and a port share. startTLS is
 // whether the protocol can upgrade an unencrypted connection.
@@ -17,20 +22,20 @@ func (s *OutgoingSpec) validateHost(f *Faults) {
 	_, err := netip.ParseAddr(s.Host)
 	switch {
 	case s.Host == "":
-		f.Add("/host", "is required")
+		f.Report("/host", invalid.Required.New())
 	case err != nil && strings.ContainsAny(s.Host, ":/@ \t\r\n"):
-		f.Add("/host", "must be a host name or an IP address, without a scheme, port or user name")
+		f.Report("/host", invalid.Host.New().Extended(", port or user name"))
 	}
 }
 
 func (s *OutgoingSpec) validateStartTLS(f *Faults, supported bool) {
 	if s.TLS.Mode == TLSStart && !supported {
-		f.Add("/tls/mode", "must be required or none, because %s has no STARTTLS", s.Type)
+		f.Report("/tls/mode", noStarttls.New("type", s.Type))
 	}
 }
 
 func (s *OutgoingSpec) validateTimeout(f *Faults) {
 	if s.Timeout == 0 {
-		f.Add("/timeout", "must be greater than 0")
+		f.Report("/timeout", invalid.Positive.New())
 	}
 }

@@ -3,6 +3,17 @@ package odb
 import (
 	"slices"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	sftpHostKey = message.Template{
+		Code: "sftp_host_key",
+		Text: "must be fingerprints that start with SHA256:, as ssh-keygen -l prints them; leave it empty to see the server's in the connection test",
+	}
+	remoteFolderSyntax = message.Template{Code: "remote_folder_syntax", Text: "must be a path such as orders/in, without .. or line breaks"}
 )
 
 // SFTPConnection holds the settings of an outgoing connection of type sftp.
@@ -27,19 +38,19 @@ func (s *OutgoingSpec) validateSFTP(f *Faults) {
 	s.validateServer(f, false)
 	validateRemoteFolder(f, "/sftp/folder", s.SFTP.Folder)
 	if s.Username == "" {
-		f.Add("/username", "is required")
+		f.Report("/username", invalid.Required.New())
 	}
 	if slices.ContainsFunc(s.SFTP.Fingerprints(), func(p string) bool { return !strings.HasPrefix(p, "SHA256:") }) {
-		f.Add("/sftp/host_key", "must be fingerprints that start with SHA256:, as ssh-keygen -l prints them; leave it empty to see the server's in the connection test")
+		f.Report("/sftp/host_key", sftpHostKey.New())
 	}
 	if !s.SFTP.Passphrase.IsZero() && s.SFTP.PrivateKey.IsZero() {
-		f.Add("/sftp/passphrase", "requires sftp.private_key")
+		f.Report("/sftp/passphrase", invalid.Requires.New("other", "sftp.private_key"))
 	}
 }
 
 // validateRemoteFolder checks the base folder of a file server or bucket.
 func validateRemoteFolder(f *Faults, pointer, folder string) {
 	if strings.ContainsAny(folder, "\x00\r\n") || slices.Contains(strings.Split(folder, "/"), "..") {
-		f.Add(pointer, "must be a path such as orders/in, without .. or line breaks, got %q", folder)
+		f.Report(pointer, remoteFolderSyntax.New().Extended(", got %q", folder))
 	}
 }

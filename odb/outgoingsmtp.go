@@ -1,9 +1,21 @@
 package odb
 
 import (
+	"fmt"
 	"net/mail"
 	"strings"
 	"time"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	mailNeedsOauth      = message.Template{Code: "mail_needs_oauth", Text: "must name an OAuth 2 security definition for xoauth2"}
+	mailAuthOauth       = message.Template{Code: "mail_auth_oauth", Text: "must be auto or xoauth2 when security is set"}
+	mailAuthNone        = message.Template{Code: "mail_auth_none", Text: "cannot be none when a user name or password is set"}
+	mailUserMissing     = message.Template{Code: "mail_user_missing", Text: "is required to log in"}
+	noControlCharacters = message.Template{Code: "no_control_characters", Text: "must not contain control characters"}
 )
 
 // SMTPConnection holds the settings of an outgoing connection of type smtp.
@@ -23,13 +35,13 @@ func (s *OutgoingSpec) validateSMTP(f *Faults) {
 	s.validateServer(f, true)
 	m := &s.SMTP
 	if _, err := mail.ParseAddress(m.From); err != nil && m.From != "" {
-		f.Add("/smtp/from", "must be a mail address such as orders@example.com or Orders <orders@example.com>, got %.100q", m.From)
+		f.Report("/smtp/from", invalid.Mail.New("example", "orders@example.com or Orders <orders@example.com>", "value", fmt.Sprintf("%.100q", m.From)))
 	}
 	if strings.ContainsFunc(m.Hello, func(r rune) bool { return !isAlnum(r) && !strings.ContainsRune(".-_[]:", r) }) {
-		f.Add("/smtp/hello", "must be a host name, got %.100q", m.Hello)
+		f.Report("/smtp/hello", invalid.Host.New().Extended(", got %.100q", m.Hello))
 	}
 	if m.MaxMessage == 0 {
-		f.Add("/smtp/max_message", "must be greater than 0")
+		f.Report("/smtp/max_message", invalid.Positive.New())
 	}
 	s.validateMailLogin(f, "/smtp/auth", m.Auth)
 }
@@ -39,16 +51,16 @@ func (s *OutgoingSpec) validateMailLogin(f *Faults, pointer, mechanism string) {
 	token := s.Security != ""
 	switch {
 	case mechanism == "xoauth2" && !token:
-		f.Add("/security", "must name an OAuth 2 security definition for xoauth2")
+		f.Report("/security", mailNeedsOauth.New())
 	case token && mechanism != "auto" && mechanism != "xoauth2":
-		f.Add(pointer, "must be auto or xoauth2 when security is set")
+		f.Report(pointer, mailAuthOauth.New())
 	case token && !s.Password.IsZero():
-		f.Add("/password", "cannot be combined with security")
+		f.Report("/password", invalid.Combined.New("other", "security"))
 	case mechanism == "none" && (s.Username != "" || !s.Password.IsZero()):
-		f.Add(pointer, "cannot be none when a user name or password is set")
+		f.Report(pointer, mailAuthNone.New())
 	case s.Username == "" && (s.Type == "imap" || token || !s.Password.IsZero() || mechanism == "plain" || mechanism == "login"):
-		f.Add("/username", "is required to log in")
+		f.Report("/username", mailUserMissing.New())
 	case strings.ContainsAny(s.Username, "\x00\x01\r\n"):
-		f.Add("/username", "must not contain control characters")
+		f.Report("/username", noControlCharacters.New())
 	}
 }

@@ -3,6 +3,18 @@ package odb
 import (
 	"slices"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	sqliteNoServer      = message.Template{Code: "sqlite_no_server", Text: "host, port, username and password do not apply to sqlite"}
+	sqliteFileName      = message.Template{Code: "sqlite_file_name", Text: "for sqlite, must be a plain file name in the node's data_folder"}
+	sqlserverUser       = message.Template{Code: "sqlserver_user", Text: `is required for sqlserver; use a SQL login, or DOMAIN\USER`}
+	sqlOptionUnknown    = message.Template{Code: "sql_option_unknown", Text: "is not allowed for {driver}; valid options are {values}"}
+	sqliteInapplicable  = message.Template{Code: "sqlite_inapplicable", Text: "does not apply to sqlite"}
+	sqlOptionAgainstTLS = message.Template{Code: "sql_option_against_tls", Text: "contradicts the settings in tls; remove it, or set it to {choices}"}
 )
 
 // OptionPrepare is the option of PostgreSQL that says whether statements are
@@ -24,26 +36,26 @@ func sqlOptions(driver string) []string {
 func (s *OutgoingSpec) validateSQL(f *Faults) {
 	if s.Driver == "sqlite" {
 		if s.Host != "" || s.Port != 0 || s.Username != "" || !s.Password.IsZero() {
-			f.Add("/host", "host, port, username and password do not apply to sqlite")
+			f.Report("/host", sqliteNoServer.New())
 		}
 		if strings.ContainsAny(s.Database, "/\\\x00:?") || strings.HasPrefix(s.Database, ".") {
-			f.Add("/database", "for sqlite, must be a plain file name in the node's data_folder, got %q", s.Database)
+			f.Report("/database", sqliteFileName.New().Extended(", got %q", s.Database))
 		}
 	} else if s.Host == "" {
-		f.Add("/host", "host is required for %s", s.Driver)
+		f.Report("/host", invalid.FieldRequired.New("field", "host").Extended(" for %s", s.Driver))
 	}
 	if s.Driver == "sqlserver" && s.Username == "" {
-		f.Add("/username", `is required for sqlserver; use a SQL login, or DOMAIN\USER`)
+		f.Report("/username", sqlserverUser.New())
 	}
 	s.validateSQLTLS(f)
 	allowed := sqlOptions(s.Driver)
 	for _, name := range sortedKeys(s.Options) {
 		if !slices.Contains(allowed, name) {
-			f.Add("/options/"+escapePointer(name), "is not allowed for %s; valid options are %s", s.Driver, strings.Join(allowed, ", "))
+			f.Report("/options/"+escapePointer(name), sqlOptionUnknown.New("driver", s.Driver, "values", strings.Join(allowed, ", ")))
 		}
 	}
 	if s.QueryTimeout == 0 {
-		f.Add("/query_timeout", "must be greater than 0")
+		f.Report("/query_timeout", invalid.Positive.New())
 	}
 }
 
@@ -62,7 +74,7 @@ func (s *OutgoingSpec) validateSQLTLS(f *Faults) {
 		return
 	}
 	if s.Driver == "sqlite" {
-		f.Add("/tls", "does not apply to sqlite")
+		f.Report("/tls", sqliteInapplicable.New())
 		return
 	}
 	compatible := map[string][]string{
@@ -70,7 +82,7 @@ func (s *OutgoingSpec) validateSQLTLS(f *Faults) {
 	}
 	for _, name := range sortedKeys(s.Options) {
 		if values := compatible[name]; values != nil && !slices.Contains(values, strings.ToLower(s.Options[name])) {
-			f.Add("/options/"+escapePointer(name), "contradicts the settings in tls; remove it, or set it to %s", strings.Join(values, " or "))
+			f.Report("/options/"+escapePointer(name), sqlOptionAgainstTLS.New("choices", strings.Join(values, " or ")))
 		}
 	}
 }

@@ -1,6 +1,12 @@
 package odb
 
-import "strings"
+import (
+	"strings"
+
+	"signalbox.internal/odb/message"
+)
+
+var uploadDirect = message.Template{Code: "upload_direct", Text: "cannot be used with upload.direct, which writes under the final name"}
 
 // UploadRules say how files are written to a server.
 type UploadRules struct {
@@ -16,7 +22,7 @@ func (r *UploadRules) Validate() Faults {
 	switch {
 	case name == "":
 	case r.Direct:
-		f.Add("/temporary_name", "cannot be used with upload.direct, which writes under the final name")
+		f.Report("/temporary_name", uploadDirect.New())
 	case rest == name || rest == "" || len(name) > 100 || strings.ContainsAny(rest, "/\\{}\x00\r\n"):
 		f.Add("/temporary_name", "must be a file name of at most 100 bytes with {name} or {random} and a prefix or suffix, such as {name}.filepart, got %.100q", name)
 	}

@@ -4,6 +4,14 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	websocketURL  = message.Template{Code: "websocket_url", Text: "must be a URL such as wss://feed.partner.example/prices, without parameters in braces"}
+	proxyNeedsWss = message.Template{Code: "proxy_needs_wss", Text: "requires a wss URL"}
 )
 
 // WebSocketConnection holds the settings of an outgoing connection of type websocket.
@@ -17,26 +25,26 @@ type WebSocketConnection struct {
 func (s *OutgoingSpec) validateWebSocket(f *Faults) {
 	switch u, err := url.Parse(s.URL); {
 	case err != nil || u.Scheme != "ws" && u.Scheme != "wss" || u.Hostname() == "" || strings.ContainsAny(s.URL, "{}#"):
-		f.Add("/url", "must be a URL such as wss://feed.partner.example/prices, without parameters in braces")
+		f.Report("/url", websocketURL.New())
 	case u.User != nil:
-		f.Add("/url", "must not contain credentials; put them in a security definition and reference it in the security field")
+		f.Report("/url", invalid.URLCredentials.New())
 	case u.Scheme == "ws" && s.Proxy.URL != "":
-		f.Add("/proxy/url", "requires a wss URL")
+		f.Report("/proxy/url", proxyNeedsWss.New())
 	}
 	for _, name := range sortedKeys(s.Headers) {
 		if !validHeader(name, s.Headers[name]) {
-			f.Add("/headers/"+escapePointer(name), "is not a valid header")
+			f.Report("/headers/"+escapePointer(name), invalid.Header.New())
 		}
 	}
 	if (s.TLS.Cert == "") != s.TLS.Key.IsZero() {
-		f.Add("/tls/key", "a client certificate and its key must be set together")
+		f.Report("/tls/key", invalid.ClientKeyPair.New())
 	}
 	s.TLS.rejectMode(f, "the scheme of the URL decides whether TLS is used")
 	if s.Timeout == 0 {
-		f.Add("/timeout", "must be greater than 0")
+		f.Report("/timeout", invalid.Positive.New())
 	}
 	if s.WebSocket.MaxMessage == 0 {
-		f.Add("/websocket/max_message", "must be greater than 0")
+		f.Report("/websocket/max_message", invalid.Positive.New())
 	}
 	checkSubprotocols(f, "/websocket/subprotocols/", s.WebSocket.Subprotocols)
 }
@@ -44,7 +52,7 @@ func (s *OutgoingSpec) validateWebSocket(f *Faults) {
 func checkSubprotocols(f *Faults, pointer string, names []string) {
 	for i, name := range names {
 		if !validHeader(name, "") {
-			f.Add(pointer+strconv.Itoa(i), "must be one word such as ocpp1.6, got %q", name)
+			f.Report(pointer+strconv.Itoa(i), invalid.Syntax.New("subject", "one word", "example", "ocpp1.6").Extended(", got %q", name))
 		}
 	}
 }

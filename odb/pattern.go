@@ -2,8 +2,22 @@ package odb
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"unicode"
+
+	"signalbox.internal/odb/message"
+)
+
+var (
+	pathWithoutSlash = message.Template{Code: "setting_path", Text: "the path {value} does not start with /"}
+	pathReserved     = message.Template{Code: "path_reserved", Text: "paths under /signalbox are reserved; choose another path"}
+	pathDoubleSlash  = message.Template{Code: "path_double_slash", Text: "consecutive slashes are not allowed"}
+	pathMixedSegment = message.Template{Code: "path_mixed_segment", Text: "the segment {value} mixes text and a parameter; a parameter must be a whole segment"}
+	pathCharacter    = message.Template{
+		Code: "path_character",
+		Text: `the segment {value} contains an invalid character (?, #, %, \, whitespace or a control character); do not percent-encode the path`,
+	}
 )
 
 // MaxPattern is the longest path pattern of a channel, in bytes.
@@ -29,11 +43,11 @@ func ParsePattern(path string) (Pattern, error) {
 	var p Pattern
 	switch {
 	case !strings.HasPrefix(path, "/"):
-		return p, fmt.Errorf("the path %q does not start with /", path)
+		return p, pathWithoutSlash.New("value", strconv.Quote(path))
 	case len(path) > MaxPattern:
 		return p, fmt.Errorf("the path is longer than %d bytes", MaxPattern)
 	case strings.HasPrefix(path, "/signalbox/") || path == "/signalbox":
-		return p, fmt.Errorf("paths under /signalbox are reserved; choose another path")
+		return p, pathReserved.New()
 	}
 	seen := map[string]bool{}
 	parts := strings.Split(path[1:], "/")
@@ -54,7 +68,7 @@ func ParsePattern(path string) (Pattern, error) {
 func parseSegment(part string, last bool) (Segment, error) {
 	switch {
 	case part == "" && !last:
-		return Segment{}, fmt.Errorf("consecutive slashes are not allowed")
+		return Segment{}, pathDoubleSlash.New()
 	case part == "." || part == "..":
 		return Segment{}, fmt.Errorf("%q is not allowed as a segment", part)
 	case strings.HasPrefix(part, "{") && strings.HasSuffix(part, "}"):
@@ -67,9 +81,9 @@ func parseSegment(part string, last bool) (Segment, error) {
 		}
 		return Segment{Param: name, Rest: rest}, nil
 	case strings.ContainsAny(part, "{}"):
-		return Segment{}, fmt.Errorf("the segment %q mixes text and a parameter; a parameter must be a whole segment", part)
+		return Segment{}, pathMixedSegment.New("value", strconv.Quote(part))
 	case strings.ContainsAny(part, "?#% \\") || strings.ContainsFunc(part, unicode.IsControl):
-		return Segment{}, fmt.Errorf("the segment %q contains an invalid character (?, #, %%, \\, whitespace or a control character); do not percent-encode the path", part)
+		return Segment{}, pathCharacter.New("value", strconv.Quote(part))
 	}
 	return Segment{Literal: part}, nil
 }

@@ -104,7 +104,7 @@ func (p *planner) add(doc Document) {
 func (p *planner) fault(place string, err error) {
 	if e, ok := err.(*Error); ok && len(e.Faults) > 0 { //nolint:errorlint // Decode returns it bare
 		for _, f := range e.Faults {
-			f.Message = place + ": " + f.Message
+			f.Message, f.Cause = place+": "+f.Message, f.Cause.With("document", place)
 			p.faults = append(p.faults, f)
 		}
 		return

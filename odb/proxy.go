@@ -3,6 +3,15 @@ package odb
 import (
 	"net/url"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	proxyURLMissing     = message.Template{Code: "proxy_url_missing", Text: "is required with the other proxy settings"}
+	proxyURLSyntax      = message.Template{Code: "proxy_url_syntax", Text: "must be a URL without a path, such as http://proxy.acme.example:3128"}
+	proxyURLCredentials = message.Template{Code: "proxy_url_credentials", Text: "must not contain credentials; set proxy.username and proxy.password"}
 )
 
 // ProxyRules name the HTTP proxy of a connection.
@@ -20,14 +29,14 @@ func (r *ProxyRules) Validate() Faults {
 	switch {
 	case r.URL == "":
 		if r.Username != "" || !r.Password.IsZero() || r.RemoteDNS {
-			f.Add("/url", "is required with the other proxy settings")
+			f.Report("/url", proxyURLMissing.New())
 		}
 	case err != nil || !isHTTPURL(u) || strings.Trim(u.Path, "/")+u.RawQuery != "":
-		f.Add("/url", "must be a URL without a path, such as http://proxy.acme.example:3128")
+		f.Report("/url", proxyURLSyntax.New())
 	case u.User != nil:
-		f.Add("/url", "must not contain credentials; set proxy.username and proxy.password")
+		f.Report("/url", proxyURLCredentials.New())
 	case r.Username == "" && !r.Password.IsZero():
-		f.Add("/username", "is required with a password")
+		f.Report("/username", invalid.RequiredWithPassword.New())
 	}
 	return f
 }

@@ -4,7 +4,12 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 )
+
+var pubsubEntry = message.Template{Code: "pubsub_entry", Text: "must have 1 to {max} bytes, without control characters or surrounding spaces"}
 
 // PubSubSpec is a client of the publish/subscribe API: its permissions and the topics that it pulls.
 type PubSubSpec struct {
@@ -38,7 +43,7 @@ func (s *PubSubSpec) Validate() Faults {
 		}
 		for i, entry := range list {
 			if entry == "" || len(entry) > maxPubSubEntrySize || entry != strings.TrimSpace(entry) || strings.ContainsFunc(entry, unicode.IsControl) {
-				f.Add(field+"/"+strconv.Itoa(i), "must have 1 to %d bytes, without control characters or surrounding spaces", maxPubSubEntrySize)
+				f.Report(field+"/"+strconv.Itoa(i), pubsubEntry.New("max", strconv.Itoa(maxPubSubEntrySize)))
 			}
 		}
 	}
@@ -48,7 +53,7 @@ func (s *PubSubSpec) Validate() Faults {
 	check("/subscribed", s.Subscribed)
 	check("/deny_publish", s.DenyPublish)
 	if s.MaxBytes == 0 {
-		f.Add("/max_bytes", "must be greater than 0")
+		f.Report("/max_bytes", invalid.Positive.New())
 	}
 	return f
 }

@@ -3,12 +3,16 @@ package odb
 import (
 	"encoding/json"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
 	"signalbox.internal/odb/bytesize"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/timetable"
 )
+
+var notSize = message.Template{Code: "setting_size", Text: "{value} is not a size; {advice}"}
 
 // Duration is a length of time written as "250ms", "2s" or "1h30m".
 type Duration time.Duration
@@ -74,7 +78,7 @@ func (s *Size) UnmarshalJSON(b []byte) error {
 func ParseSize(text string) (Size, error) {
 	n, ok := bytesize.Parse(text)
 	if !ok {
-		return 0, fmt.Errorf("%q is not a size; %s", text, sizeHint)
+		return 0, notSize.New("value", strconv.Quote(text), "advice", sizeHint)
 	}
 	return Size(n), nil
 }

@@ -3,6 +3,15 @@ package odb
 import (
 	"strconv"
 	"time"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	redisNoAddress       = message.Template{Code: "redis_no_address", Text: "the server's address is required"}
+	redisOneAddress      = message.Template{Code: "redis_one_address", Text: "has {count} addresses; only the types sentinel and cluster accept more than one"}
+	redisClusterDatabase = message.Template{Code: "redis_cluster_database", Text: "must be 0 for Redis Cluster"}
 )
 
 // RedisSpec says which Redis server holds what changes fast: figures, and the state of
@@ -49,25 +58,25 @@ func (s *RedisSpec) tidy() { s.TLS.tidy() }
 func (s *RedisSpec) Validate() Faults {
 	var f Faults
 	if len(s.Addresses) == 0 {
-		f.Add("/addresses", "the server's address is required")
+		f.Report("/addresses", redisNoAddress.New())
 	}
 	for i, a := range s.Addresses {
 		if _, ok := dsnHost(a, s.usualPort()); !ok {
-			f.Add("/addresses/"+strconv.Itoa(i), "must be a host and port such as 10.0.0.5:6379, got %q", a)
+			f.Report("/addresses/"+strconv.Itoa(i), invalid.Syntax.New("subject", "a host and port", "example", "10.0.0.5:6379").Extended(", got %q", a))
 		}
 	}
 	if s.Type == "server" && len(s.Addresses) > 1 {
-		f.Add("/addresses", "has %d addresses; only the types sentinel and cluster accept more than one", len(s.Addresses))
+		f.Report("/addresses", redisOneAddress.New("count", strconv.Itoa(len(s.Addresses))))
 	}
 	if s.Type == "cluster" && s.Database != 0 {
-		f.Add("/database", "must be 0 for Redis Cluster, got %d", s.Database)
+		f.Report("/database", redisClusterDatabase.New().Extended(", got %d", s.Database))
 	}
 	if s.User != "" && s.Password.IsZero() {
-		f.Add("/password", "is required when user is set")
+		f.Report("/password", invalid.RequiredWhen.New("other", "user"))
 	}
 	s.TLS.rejectMode(&f, "the field encryption decides whether TLS is used")
 	if (s.TLS.Cert == "") != s.TLS.Key.IsZero() {
-		f.Add("/tls/key", "a client certificate and its key must be set together")
+		f.Report("/tls/key", invalid.ClientKeyPair.New())
 	}
 	if s.ConnectTimeout < leastConnect {
 		f.Add("/connect_timeout", "%s is too short; must be at least %s", s.ConnectTimeout, leastConnect)

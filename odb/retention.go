@@ -4,9 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
+
+	"signalbox.internal/odb/message"
 )
+
+var retentionRange = message.Template{Code: "retention_range", Text: "{value} is out of range; must be between {min} and {max}, or 0 for no limit"}
 
 // Retention says how much of its past an ODB keeps. 0 is no limit.
 type Retention struct {
@@ -37,7 +42,7 @@ func (r Retention) Validate() error {
 		{"run_days", r.RunDays, 1, 36500},
 	} {
 		if x.n != 0 && (x.n < x.least || x.n > x.most) {
-			f.Add("/"+x.name, "%d is out of range; must be between %d and %d, or 0 for no limit", x.n, x.least, x.most)
+			f.Report("/"+x.name, retentionRange.New("value", strconv.Itoa(x.n), "min", strconv.Itoa(x.least), "max", strconv.Itoa(x.most)))
 		}
 	}
 	return f.Err("set retention", "")

@@ -6,7 +6,24 @@ import (
 	"strconv"
 	"strings"
 
+	"signalbox.internal/odb/invalid"
 	"signalbox.internal/odb/keypair"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	ntlmUser           = message.Template{Code: "ntlm_user", Text: `must be user, DOMAIN\user or user@domain`}
+	authorityHasKey    = message.Template{Code: "authority_has_key", Text: "must not contain a private key; provide only the certificates"}
+	jwtNoAlgorithm     = message.Template{Code: "jwt_no_algorithm", Text: "at least one algorithm is required"}
+	jwtMixedAlgorithms = message.Template{
+		Code: "jwt_mixed_algorithms",
+		Text: "HS algorithms and public-key algorithms cannot be mixed: a public key could then be used as a shared secret",
+	}
+	jwtSecretMissing = message.Template{Code: "jwt_secret_missing", Text: "secret is required for the HS algorithms"}
+	jwtKeysUnused    = message.Template{Code: "jwt_keys_unused", Text: "public keys do not apply to the HS algorithms"}
+	jwtSecretUnused  = message.Template{Code: "jwt_secret_unused", Text: "a shared secret does not apply to public-key algorithms"}
+	jwtKeySource     = message.Template{Code: "jwt_key_source", Text: "exactly one of public_keys, jwks_file and jwks_url is required"}
+	jwtSecretShort   = message.Template{Code: "jwt_secret_short", Text: "must be at least 32 bytes long"}
 )
 
 // AnyAudience in [SecuritySpec.Audience] accepts a token whatever its aud claim.
@@ -76,18 +93,18 @@ func (s *SecuritySpec) Validate() Faults {
 	switch s.Type {
 	case "basic":
 		if s.Username == "" || strings.ContainsAny(s.Username, ":\r\n") {
-			f.Add("/username", "must be a user name without colons or line breaks, got %q", s.Username)
+			f.Report("/username", invalid.UserName.New().Extended(", got %q", s.Username))
 		}
 	case "ntlm":
 		if s.Username == "" || strings.HasSuffix(s.Username, `\`) || strings.ContainsAny(s.Username, ":\r\n") {
-			f.Add("/username", `must be user, DOMAIN\user or user@domain, got %q`, s.Username)
+			f.Report("/username", ntlmUser.New().Extended(", got %q", s.Username))
 		}
 	case "apikey":
 		if !validHeader(s.Header, s.Prefix) {
-			f.Add("/header", "is not a valid header")
+			f.Report("/header", invalid.Header.New())
 		}
 		if k := s.Key.Clear(); k != "" && (len(k) < 8 || strings.ContainsAny(k, "\r\n\x00")) {
-			f.Add("/key", "must be at least 8 characters long, without line breaks")
+			f.Report("/key", invalid.TooShort.New("min", "8"))
 		}
 	case "jwt":
 		s.validateJWT(&f)
@@ -120,14 +137,14 @@ func (s *SecuritySpec) validateCertificate(f *Faults) {
 	found, err := keypair.Read([]byte(s.Authority))
 	switch {
 	case err != nil:
-		f.Add("/authority", "%v", err)
+		f.Report("/authority", message.Of(err))
 	case len(found.Keys) > 0:
-		f.Add("/authority", "must not contain a private key; provide only the certificates")
+		f.Report("/authority", authorityHasKey.New())
 	case len(found.Certificates) == 0:
-		f.Add("/authority", "no certificate found")
+		f.Report("/authority", invalid.NoCertificate.New())
 	}
 	if _, err := keypair.ReadRevoked([]byte(s.Revoked)); s.Revoked != "" && err != nil {
-		f.Add("/revoked", "%v", err)
+		f.Report("/revoked", message.Of(err))
 	}
 }
 
@@ -142,32 +159,32 @@ func (s *SecuritySpec) validateJWT(f *Faults) {
 	}
 	switch {
 	case len(s.Algorithms) == 0:
-		f.Add("/algorithms", "at least one algorithm is required")
+		f.Report("/algorithms", jwtNoAlgorithm.New())
 	case shared && public:
-		f.Add("/algorithms", "HS algorithms and public-key algorithms cannot be mixed: a public key could then be used as a shared secret")
+		f.Report("/algorithms", jwtMixedAlgorithms.New())
 	case shared && s.Secret.IsZero():
-		f.Add("/secret", "secret is required for the HS algorithms")
+		f.Report("/secret", jwtSecretMissing.New())
 	case shared && sources > 0:
-		f.Add("/public_keys", "public keys do not apply to the HS algorithms")
+		f.Report("/public_keys", jwtKeysUnused.New())
 	case public && !s.Secret.IsZero():
-		f.Add("/secret", "a shared secret does not apply to public-key algorithms")
+		f.Report("/secret", jwtSecretUnused.New())
 	case public && sources != 1:
-		f.Add("/public_keys", "exactly one of public_keys, jwks_file and jwks_url is required")
+		f.Report("/public_keys", jwtKeySource.New())
 	}
 	if c := s.Secret.Clear(); c != "" && len(c) < 32 {
-		f.Add("/secret", "must be at least 32 bytes long, got %d", len(c))
+		f.Report("/secret", jwtSecretShort.New().Extended(", got %d", len(c)))
 	}
 	if s.JWKSURL != "" {
 		if u, err := url.Parse(s.JWKSURL); err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" {
-			f.Add("/jwks_url", "must be an http or https URL")
+			f.Report("/jwks_url", invalid.HTTPURL.New())
 		}
 	}
 	for i, a := range s.JWKSAllow {
 		if _, err := ParsePrefix(a); err != nil {
-			f.Add("/jwks_allow/"+strconv.Itoa(i), "%v", err)
+			f.Report("/jwks_allow/"+strconv.Itoa(i), message.Of(err))
 		}
 	}
 	if s.JWKSURL != "" && s.JWKSEvery < Duration(1e9) {
-		f.Add("/jwks_every", "must be at least 1s, got %s", s.JWKSEvery)
+		f.Report("/jwks_every", invalid.AtLeast.New("min", "1s").Extended(", got %s", s.JWKSEvery))
 	}
 }

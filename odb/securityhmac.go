@@ -6,7 +6,12 @@ import (
 	"errors"
 	"strings"
 	"time"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 )
+
+var zeroOrSecond = message.Template{Code: "zero_or_second", Text: "must be 0s or at least 1s"}
 
 // HMACRules describe how webhooks are signed and deduplicated.
 type HMACRules struct {
@@ -54,16 +59,16 @@ func (h *HMACRules) Key(secret string) (key []byte, err error) {
 func (h *HMACRules) validate(f *Faults) {
 	checkKey := func(pointer string, s Secret) {
 		if _, err := h.Key(s.Clear()); s.Clear() != "" && err != nil {
-			f.Add(pointer, "%v", err)
+			f.Report(pointer, message.Of(err))
 		}
 	}
 	checkKey("/hmac/secret", h.Secret)
 	checkKey("/hmac/previous_secret", h.PreviousSecret)
 	if h.Scheme != "github" && h.Scheme != "shopify" && h.Tolerance.Std() < time.Second {
-		f.Add("/hmac/tolerance", "must be at least 1s, got %s", h.Tolerance)
+		f.Report("/hmac/tolerance", invalid.AtLeast.New("min", "1s").Extended(", got %s", h.Tolerance))
 	}
 	if h.Deduplicate != 0 && h.Deduplicate.Std() < time.Second {
-		f.Add("/hmac/deduplicate", "must be 0s or at least 1s, got %s", h.Deduplicate)
+		f.Report("/hmac/deduplicate", zeroOrSecond.New().Extended(", got %s", h.Deduplicate))
 	}
 	if h.Scheme == "custom" {
 		h.validateCustom(f)

@@ -6,7 +6,22 @@ import (
 	"strconv"
 	"strings"
 
+	"signalbox.internal/odb/invalid"
 	"signalbox.internal/odb/keypair"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	oauthURLCredentials  = message.Template{Code: "oauth_url_credentials", Text: "must not contain credentials; set client_id and client_secret"}
+	oauthParam           = message.Template{Code: "oauth_param", Text: "cannot be set here; use the fields grant, client_id, client_secret, refresh_token, user and scopes"}
+	oauthSecretUnused    = message.Template{Code: "oauth_secret_unused", Text: "is not used with client_auth=assertion"}
+	oauthAssertionTwice  = message.Template{Code: "oauth_assertion_twice", Text: "cannot be assertion with grant=jwt_bearer, which already sends the assertion"}
+	oauthColon           = message.Template{Code: "oauth_colon", Text: "must not contain a colon with client_auth=header_raw"}
+	oauthConsentParam    = message.Template{Code: "oauth_consent_param", Text: "cannot be set here, because the node sets it for each sign-in"}
+	oauthKeyMissing      = message.Template{Code: "oauth_key_missing", Text: "is required with grant=jwt_bearer or client_auth=assertion"}
+	oauthAssertionUnused = message.Template{Code: "oauth_assertion_unused", Text: "requires grant=jwt_bearer or client_auth=assertion"}
+	oauthKeyFormat       = message.Template{Code: "oauth_key_format", Text: "must be one unencrypted private key in PEM format"}
+	oauthClaimGenerated  = message.Template{Code: "oauth_claim_generated", Text: "is generated for each request; an empty value omits it"}
 )
 
 // The values of [SecuritySpec.Grant].
@@ -58,39 +73,39 @@ func (s *SecuritySpec) OpenTokenHeaders(open func(pointer string, secret Secret)
 func (s *SecuritySpec) validateOAuth(f *Faults) {
 	switch u, err := url.Parse(s.TokenURL); {
 	case err != nil || !isHTTPURL(u):
-		f.Add("/token_url", "must be a URL such as https://login.partner.example/oauth/token")
+		f.Report("/token_url", invalid.URL.New("example", "https://login.partner.example/oauth/token"))
 	case u.User != nil:
-		f.Add("/token_url", "must not contain credentials; set client_id and client_secret")
+		f.Report("/token_url", oauthURLCredentials.New())
 	}
 	s.validateGrant(f)
 	s.validateConsent(f)
 	s.validateAssertion(f)
 	for _, name := range sortedKeys(s.TokenHeaders) {
 		if !validHeader(name, s.TokenHeaders[name]) {
-			f.Add("/token_headers/"+escapePointer(name), "is not a valid header")
+			f.Report("/token_headers/"+escapePointer(name), invalid.Header.New())
 		}
 	}
 	for _, name := range sortedKeys(s.Params) {
 		if slices.Contains([]string{"grant_type", "client_id", "client_secret", "refresh_token", "scope", "password"}, name) {
-			f.Add("/params/"+escapePointer(name), "cannot be set here; use the fields grant, client_id, client_secret, refresh_token, user and scopes")
+			f.Report("/params/"+escapePointer(name), oauthParam.New())
 		}
 	}
 	for i, a := range s.TokenAllow {
 		if _, err := ParsePrefix(a); err != nil {
-			f.Add("/token_allow/"+strconv.Itoa(i), "%v", err)
+			f.Report("/token_allow/"+strconv.Itoa(i), message.Of(err))
 		}
 	}
 	if s.TokenTimeout == 0 {
-		f.Add("/token_timeout", "must be greater than 0")
+		f.Report("/token_timeout", invalid.Positive.New())
 	}
 }
 
 func (s *SecuritySpec) validateGrant(f *Faults) {
 	onlyWith := func(grant, pointer string, set bool) {
 		if s.Grant == grant && !set {
-			f.Add(pointer, "is required with grant=%s", grant)
+			f.Report(pointer, invalid.RequiredWith.New("other", "grant="+grant))
 		} else if s.Grant != grant && set {
-			f.Add(pointer, "requires grant=%s", grant)
+			f.Report(pointer, invalid.Requires.New("other", "grant="+grant))
 		}
 	}
 	onlyWith(GrantAuthorizationCode, "/consent/url", s.Consent.URL != "")
@@ -99,28 +114,28 @@ func (s *SecuritySpec) validateGrant(f *Faults) {
 	onlyWith(GrantPassword, "/user/password", !s.User.Password.IsZero())
 	switch signs := s.ClientAuth == ClientAuthAssertion; {
 	case signs && !s.ClientSecret.IsZero():
-		f.Add("/client_secret", "is not used with client_auth=assertion")
+		f.Report("/client_secret", oauthSecretUnused.New())
 	case signs && s.Grant == GrantJWTBearer:
-		f.Add("/client_auth", "cannot be assertion with grant=jwt_bearer, which already sends the assertion")
+		f.Report("/client_auth", oauthAssertionTwice.New())
 	case !signs && s.Grant == GrantClientCredentials && s.ClientSecret.IsZero():
-		f.Add("/client_secret", "is required with grant=client_credentials")
+		f.Report("/client_secret", invalid.RequiredWith.New("other", "grant=client_credentials"))
 	case s.ClientAuth == ClientAuthRawHeader && strings.Contains(s.ClientID, ":"):
-		f.Add("/client_id", "must not contain a colon with client_auth=header_raw")
+		f.Report("/client_id", oauthColon.New())
 	}
 }
 
 func (s *SecuritySpec) validateConsent(f *Faults) {
 	c := &s.Consent
 	if u, err := url.Parse(c.URL); c.URL != "" && (err != nil || !isHTTPURL(u) || u.User != nil) {
-		f.Add("/consent/url", "must be a URL such as https://login.partner.example/oauth/authorize")
+		f.Report("/consent/url", invalid.URL.New("example", "https://login.partner.example/oauth/authorize"))
 	}
 	if len(c.Params) > 0 && s.Grant != GrantAuthorizationCode {
-		f.Add("/consent/params", "requires grant=%s", GrantAuthorizationCode)
+		f.Report("/consent/params", invalid.Requires.New("other", "grant="+GrantAuthorizationCode))
 	}
 	reserved := []string{"client_id", "code_challenge", "code_challenge_method", "redirect_uri", "response_mode", "response_type", "scope", "state"}
 	for _, name := range sortedKeys(c.Params) {
 		if slices.Contains(reserved, name) {
-			f.Add("/consent/params/"+escapePointer(name), "cannot be set here, because the node sets it for each sign-in")
+			f.Report("/consent/params/"+escapePointer(name), oauthConsentParam.New())
 		}
 	}
 }
@@ -129,21 +144,21 @@ func (s *SecuritySpec) validateAssertion(f *Faults) {
 	a := &s.Assertion
 	switch used := s.Grant == GrantJWTBearer || s.ClientAuth == ClientAuthAssertion; {
 	case used && a.Key.IsZero():
-		f.Add("/assertion/key", "is required with grant=jwt_bearer or client_auth=assertion")
+		f.Report("/assertion/key", oauthKeyMissing.New())
 	case !used && (!a.Key.IsZero() || a.KeyID+a.Certificate != "" || len(a.Claims) > 0):
-		f.Add("/assertion", "requires grant=jwt_bearer or client_auth=assertion")
+		f.Report("/assertion", oauthAssertionUnused.New())
 	}
 	if key := a.Key.Clear(); key != "" {
 		if found, err := keypair.Read([]byte(key)); err != nil || len(found.Keys) != 1 {
-			f.Add("/assertion/key", "must be one unencrypted private key in PEM format")
+			f.Report("/assertion/key", oauthKeyFormat.New())
 		}
 	}
 	if a.Certificate != "" && !keypair.HasCertificate(a.Certificate) {
-		f.Add("/assertion/certificate", "no certificate found")
+		f.Report("/assertion/certificate", invalid.NoCertificate.New())
 	}
 	for _, name := range []string{"exp", "iat", "jti", "nbf"} {
 		if a.Claims[name] != "" {
-			f.Add("/assertion/claims/"+name, "is generated for each request; an empty value omits it")
+			f.Report("/assertion/claims/"+name, oauthClaimGenerated.New())
 		}
 	}
 }

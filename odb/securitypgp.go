@@ -1,6 +1,13 @@
 package odb
 
-import "strings"
+import (
+	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var pgpPublicHasKey = message.Template{Code: "pgp_public_has_key", Text: "must not contain a private key; use pgp.private_key, which is stored encrypted"}
 
 // PGPKeys are the OpenPGP keys of one party. Each field can hold several keys.
 type PGPKeys struct {
@@ -14,10 +21,10 @@ type PGPKeys struct {
 func (k *PGPKeys) validate(f *Faults) {
 	switch {
 	case strings.TrimSpace(k.PublicKey) == "" && k.PrivateKey.IsZero():
-		f.Add("/pgp/public_key", "is required unless pgp.private_key is set")
+		f.Report("/pgp/public_key", invalid.RequiredUnless.New("other", "pgp.private_key"))
 	case strings.Contains(k.PublicKey, "PRIVATE KEY"):
-		f.Add("/pgp/public_key", "must not contain a private key; use pgp.private_key, which is stored encrypted")
+		f.Report("/pgp/public_key", pgpPublicHasKey.New())
 	case k.PrivateKey.IsZero() && !k.Passphrase.IsZero():
-		f.Add("/pgp/passphrase", "requires pgp.private_key")
+		f.Report("/pgp/passphrase", invalid.Requires.New("other", "pgp.private_key"))
 	}
 }

@@ -1,6 +1,11 @@
 package odb
 
-import "strconv"
+import (
+	"strconv"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
 
 // KindSecret is the kind of the definitions whose spec is a [SecretSpec].
 const KindSecret = "secret"
@@ -22,11 +27,11 @@ func (s *SecretSpec) Validate() Faults {
 	var f Faults
 	for i, name := range s.Packages {
 		if err := CheckName(name); err != nil {
-			f.Add("/packages/"+strconv.Itoa(i), "%v", err)
+			f.Report("/packages/"+strconv.Itoa(i), message.Of(err))
 		}
 	}
 	if n := len(s.Value.Clear()); n > maxSecretValue {
-		f.Add("/value", "is too large: %d bytes, the limit is %d", n, maxSecretValue)
+		f.Report("/value", invalid.TooManyBytes.New("size", strconv.Itoa(n), "max", strconv.Itoa(maxSecretValue)))
 	}
 	return f
 }

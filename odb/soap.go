@@ -5,6 +5,19 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	soapAction     = message.Template{Code: "soap_action", Text: "must not contain quotes, backslashes or line breaks"}
+	soapNeedsBody  = message.Template{Code: "soap_needs_body", Text: "requires body to be soap, but it is {value}"}
+	soapNeedsPost  = message.Template{Code: "soap_needs_post", Text: "must be POST if body is soap, but it is {value}"}
+	soapAsync      = message.Template{Code: "soap_async", Text: "cannot be combined with body=soap; publish to a topic from the service instead"}
+	soapNeedsBasic = message.Template{Code: "soap_needs_basic", Text: "requires a Basic security definition in security, which holds the user name and password"}
+	soapNoSecurity = message.Template{Code: "soap_no_security", Text: "cannot be authenticated, because the channel has no security"}
+	soapAddress    = message.Template{Code: "soap_address", Text: "must be an http or https URL without a query"}
 )
 
 // BodySOAP is the body setting of a channel that accepts SOAP envelopes.
@@ -67,15 +80,15 @@ func (s *SOAPClient) InUse() bool {
 // release, whereas the supported subset of WSDL can grow.
 func validateWSDL(f *Faults, wsdl, port string, imports []WSDLImport) {
 	if wsdl == "" && port != "" {
-		f.Add("/soap/port", "requires soap.wsdl")
+		f.Report("/soap/port", invalid.Requires.New("other", "soap.wsdl"))
 	}
 	if wsdl == "" && len(imports) > 0 {
-		f.Add("/soap/imports", "requires soap.wsdl")
+		f.Report("/soap/imports", invalid.Requires.New("other", "soap.wsdl"))
 	}
 	seen := map[string]bool{}
 	for i, doc := range imports {
 		if seen[doc.Location] {
-			f.Add("/soap/imports/"+strconv.Itoa(i)+"/location", "%q is listed twice", doc.Location)
+			f.Report("/soap/imports/"+strconv.Itoa(i)+"/location", invalid.NameTwice.New("name", strconv.Quote(doc.Location)))
 		}
 		seen[doc.Location] = true
 	}
@@ -84,7 +97,7 @@ func validateWSDL(f *Faults, wsdl, port string, imports []WSDLImport) {
 func (s *OutgoingSpec) validateSOAP(f *Faults) {
 	validateWSDL(f, s.SOAP.WSDL, s.SOAP.Port, s.SOAP.Imports)
 	if strings.ContainsAny(s.SOAP.Action, "\"\\\r\n\x00") {
-		f.Add("/soap/action", "must not contain quotes, backslashes or line breaks")
+		f.Report("/soap/action", soapAction.New())
 	}
 }
 
@@ -92,35 +105,35 @@ func (s *ChannelSpec) validateSOAP(f *Faults) {
 	o := &s.SOAP
 	if s.Body != BodySOAP {
 		if o.configured() {
-			f.Add("/soap", "requires body to be soap, but it is %s", s.Body)
+			f.Report("/soap", soapNeedsBody.New("value", s.Body))
 		}
 		return
 	}
 	validateWSDL(f, o.WSDL, o.Port, o.Imports)
 	if s.Method != "POST" {
-		f.Add("/method", "must be POST if body is soap, but it is %s", s.Method)
+		f.Report("/method", soapNeedsPost.New("value", s.Method))
 	}
 	if s.Async {
-		f.Add("/async", "cannot be combined with body=soap; publish to a topic from the service instead")
+		f.Report("/async", soapAsync.New())
 	}
 	seen := map[string]bool{}
 	for i, route := range o.Operations {
 		if seen[route.Name] {
-			f.Add("/soap/operations/"+strconv.Itoa(i)+"/name", "%q is listed twice", route.Name)
+			f.Report("/soap/operations/"+strconv.Itoa(i)+"/name", invalid.NameTwice.New("name", strconv.Quote(route.Name)))
 		}
 		seen[route.Name] = true
 	}
 	if o.UsernameToken != TokenNone && len(s.Security) == 0 {
-		f.Add("/soap/username_token", "requires a Basic security definition in security, which holds the user name and password")
+		f.Report("/soap/username_token", soapNeedsBasic.New())
 	}
 	if o.UsernameToken != TokenNone && o.TokenWindow <= 0 {
-		f.Add("/soap/token_window", "must be greater than 0")
+		f.Report("/soap/token_window", invalid.Positive.New())
 	}
 	if o.Publish == "authenticated" && len(s.Security) == 0 {
-		f.Add("/soap/publish", "cannot be authenticated, because the channel has no security")
+		f.Report("/soap/publish", soapNoSecurity.New())
 	}
 	if o.Address != "" && !isEndpointURL(o.Address) {
-		f.Add("/soap/address", "must be an http or https URL without a query")
+		f.Report("/soap/address", soapAddress.New())
 	}
 }
 

@@ -7,7 +7,17 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 )
+
+var relayHost = message.Template{Code: "setting_host", Text: "must be a host name or IP address without a user or port, such as relay.example.com"}
+
+var tunnelHostKey = message.Template{
+	Code: "tunnel_host_key",
+	Text: "must be fingerprints that start with SHA256:, as ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub prints them on the relay",
+}
 
 // TunnelSpec forwards a port of an SSH server, the relay, to the control port of one node.
 type TunnelSpec struct {
@@ -38,7 +48,7 @@ func (s *TunnelSpec) Validate() Faults {
 	var f Faults
 	const maxHost = 253
 	if _, err := netip.ParseAddr(s.Host); len(s.Host) > maxHost || err != nil && strings.ContainsAny(s.Host, ":/@[] \t\r\n") {
-		f.Add("/host", "must be a host name or IP address without a user or port, such as relay.example.com")
+		f.Report("/host", relayHost.New())
 	}
 	valid := len(s.Fingerprints()) > 0
 	for _, fingerprint := range s.Fingerprints() {
@@ -47,19 +57,19 @@ func (s *TunnelSpec) Validate() Faults {
 		valid = valid && prefixed && err == nil && len(sum) == sha256.Size
 	}
 	if !valid {
-		f.Add("/host_key", "must be fingerprints that start with SHA256:, as ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub prints them on the relay")
+		f.Report("/host_key", tunnelHostKey.New())
 	}
 	// A name such as localhost stands for two sockets, which two nodes could bind at once.
 	if _, err := netip.ParseAddr(s.RemoteAddress); err != nil {
-		f.Add("/remote_address", "must be an IP address such as 127.0.0.1 or 0.0.0.0")
+		f.Report("/remote_address", invalid.Syntax.New("subject", "an IP address", "example", "127.0.0.1").Extended(" or 0.0.0.0"))
 	}
 	for i, network := range s.Allow {
 		if _, err := ParsePrefix(network); err != nil {
-			f.Add("/allow/"+strconv.Itoa(i), "%v", err)
+			f.Report("/allow/"+strconv.Itoa(i), message.Of(err))
 		}
 	}
 	if s.PrivateKey.IsOutside() {
-		f.Add("/private_key", "cannot be an env:, file: or cred: reference, because developers can read those; enter the key itself, which is encrypted at rest")
+		f.Report("/private_key", invalid.SecretReference.New("subject", "key"))
 	}
 	return f
 }

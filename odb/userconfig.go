@@ -1,6 +1,14 @@
 package odb
 
-import "strings"
+import (
+	"strconv"
+	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var userConfigName = message.Template{Code: "user_config_name", Text: "must be a name of up to 100 bytes, without dots or slashes"}
 
 // KindUserConfig is the kind of the definitions whose spec is a [UserConfigSpec].
 const KindUserConfig = "userconfig"
@@ -21,13 +29,13 @@ type UserConfigSpec struct {
 func (s *UserConfigSpec) Validate() Faults {
 	var f Faults
 	if err := CheckName(s.Package); s.Package != "" && err != nil {
-		f.Add("/package", "%v", err)
+		f.Report("/package", message.Of(err))
 	}
 	if len(s.File) > 100 || strings.ContainsAny(s.File, "./\\\r\n\x00") {
-		f.Add("/file", "must be a name of up to 100 bytes, without dots or slashes")
+		f.Report("/file", userConfigName.New())
 	}
 	if n := len(s.Content.Clear()); n > MaxUserConfig {
-		f.Add("/content", "is too large: %d bytes, the limit is %d", n, MaxUserConfig)
+		f.Report("/content", invalid.TooManyBytes.New("size", strconv.Itoa(n), "max", strconv.Itoa(MaxUserConfig)))
 	}
 	return f
 }

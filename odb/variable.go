@@ -2,7 +2,19 @@ package odb
 
 import (
 	"slices"
+	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	variableType       = message.Template{Code: "variable_type", Text: "must be a string, a number, a boolean or a list of these"}
+	variablePrivateKey = message.Template{
+		Code: "variable_private_key",
+		Text: "contains a private key, but variables are not encrypted; put the key in the definition's secret field",
+	}
 )
 
 // KindVariable is the kind of the definitions whose spec is a [VariableSpec].
@@ -27,11 +39,11 @@ func (s *VariableSpec) Validate() Faults {
 	}
 	switch {
 	case slices.ContainsFunc(items, notScalar):
-		f.Add("/value", "must be a string, a number, a boolean or a list of these")
+		f.Report("/value", variableType.New())
 	case len(s.Value) > maxVariable:
-		f.Add("/value", "is too large: %d bytes, the limit is %d", len(s.Value), maxVariable)
+		f.Report("/value", invalid.TooManyBytes.New("size", strconv.Itoa(len(s.Value)), "max", strconv.Itoa(maxVariable)))
 	case strings.Contains(string(s.Value), "PRIVATE KEY-----"):
-		f.Add("/value", "contains a private key, but variables are not encrypted; put the key in the definition's secret field")
+		f.Report("/value", variablePrivateKey.New())
 	}
 	return f
 }

@@ -18,6 +18,8 @@ import (
 
 	"signalbox.internal/app/private"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
+	"signalbox.internal/odb/message"
 )
 
 // MaxBody is the largest body of a request to the app itself.
@@ -33,9 +35,14 @@ type Faults struct{ p api.Problem }
 
 // Add notes a fault at a JSON pointer.
 func (f *Faults) Add(pointer, format string, args ...any) {
-	n := len(f.p.Errors)
-	f.p.Errors = slices.Grow(f.p.Errors, 1)[:n+1]
-	f.p.Errors[n].Pointer, f.p.Errors[n].Message = pointer, fmt.Sprintf(format, args...)
+	f.Report(pointer, &message.Notice{Text: fmt.Sprintf(format, args...)})
+}
+
+// Report is [Faults.Add] for a message of the catalog.
+func (f *Faults) Report(pointer string, n *message.Notice) {
+	f.p.Errors = slices.Grow(f.p.Errors, 1)[:len(f.p.Errors)+1]
+	fault := &f.p.Errors[len(f.p.Errors)-1]
+	fault.Pointer, fault.Message, fault.Cause = pointer, n.Text, n.Cause
 }
 
 // Err is a problem with all faults; nil when there are none.
@@ -44,6 +51,7 @@ func (f *Faults) Err() error {
 		return nil
 	}
 	f.p.Status, f.p.Code, f.p.Detail = http.StatusUnprocessableEntity, api.CodeInvalid, "invalid input"
+	f.p.Diagnosis = message.NewCause(base.CauseInputInvalid)
 	return &f.p
 }
 

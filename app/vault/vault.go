@@ -13,13 +13,18 @@ import (
 	"log/slog"
 	"net/http"
 	"path/filepath"
+	"strconv"
 	"sync"
 	"time"
 
 	"signalbox.internal/app/problem"
 	"signalbox.internal/frontend/api"
 	adminapi "signalbox.internal/node/api"
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 )
+
+var appPassphraseDiffers = message.Template{Code: "app_passphrase_differs", Text: "does not match the current passphrase"}
 
 // What each kind of vault is worth, in words for its owner.
 const (
@@ -252,7 +257,7 @@ func (v *Vault) mayMove(in api.SetVault) error {
 		}
 	case api.VaultPassphrase:
 		if len([]rune(in.Passphrase)) < minPassphrase || len(in.Passphrase) > 1024 {
-			f.Add("/passphrase", "must be at least %d characters", minPassphrase)
+			f.Report("/passphrase", invalid.MinLength.New("min", strconv.Itoa(minPassphrase)))
 		}
 	default:
 		f.Add("/kind", "must be keyring, file or passphrase")
@@ -261,7 +266,7 @@ func (v *Vault) mayMove(in api.SetVault) error {
 		return err
 	}
 	if v.file != nil && v.file.kind() == api.VaultPassphrase && !v.file.opensWith(in.Current) {
-		f.Add("/current", "does not match the current passphrase")
+		f.Report("/current", appPassphraseDiffers.New())
 	}
 	return f.Err()
 }

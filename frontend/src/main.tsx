@@ -12,6 +12,7 @@ import { ApiError } from './api/http'
 import { App } from './frame/App'
 import { removeUnsafeDrafts } from './screens/definitions/draft'
 import { CreationDialog } from './shared/form/creation'
+import { currentLanguage, loadLanguage } from './text'
 import { theme } from './theme/theme'
 
 // Checks without generated code: the content security policy allows no eval.
@@ -43,10 +44,10 @@ const NewDialog = lazy(() => import('./screens/definitions/NewDialog'))
 
 const root = document.getElementById('root')
 if (!root) throw new Error('the page has no root')
-createRoot(root).render(
+void loadLanguage(currentLanguage()).then((): void => createRoot(root).render(
   <MantineProvider theme={theme} defaultColorScheme="auto">
     <QueryClientProvider client={queries}>
       <CreationDialog value={NewDialog}><App /></CreationDialog>
     </QueryClientProvider>
   </MantineProvider>,
-)
+))

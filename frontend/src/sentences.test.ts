@@ -11,8 +11,6 @@ const exceptions: Readonly<Record<string, string>> = {
   'shared/changes/documents.ts': 'the file, document and line at the start of a validation error',
   'shared/form/helpParts.ts': 'the format of help tags',
   'shared/form/helpText.ts': 'a term in help that is displayed',
-  'shared/ui/faults.ts': 'the translation of a validation error that is displayed; its test compares the patterns with the Go source',
-  'shared/ui/phrases.ts': 'the translation of a sentence that is displayed; its test compares each with the Go source',
   'shared/ui/readable.ts': 'a command line in a sentence that is displayed',
   'shared/ui/recorded.ts': 'the translation of the generated reasons of revisions, and the ID that the app appends to one',
 }

@@ -5,7 +5,10 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/odb/message"
 )
+
+var roleTooLow = message.Template{Code: "role_too_low", Text: "this requires the role {role}; {account} has the role {have}"}
 
 // admit authenticates the caller and checks that its role suffices for the route.
 func (a *API) admit(c *endpoint.Call) error {
@@ -22,7 +25,7 @@ func (a *API) admit(c *endpoint.Call) error {
 	}
 	if !who.Role.Includes(c.Route.Role) {
 		a.counters.refused("role")
-		return endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "this requires the role %s; %s has the role %s", c.Route.Role, who.Account, who.Role)
+		return endpoint.RejectWith(http.StatusForbidden, api.CodeForbidden, roleTooLow.New("role", string(c.Route.Role), "account", who.Account, "have", string(who.Role)))
 	}
 	return nil
 }

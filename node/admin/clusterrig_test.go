@@ -27,6 +27,7 @@ import (
 	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/node/wire/pauseapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 func clusterRoutes(cfg parts) []endpoint.Route {
@@ -125,7 +126,7 @@ func statusHandlers(cfg parts) statusadmin.Handlers {
 		Health:      goodHealth{}.Summary,
 		Pause:       notPaused{}.Summary,
 		JobWarnings: jobHandlers(cfg).Warnings,
-		IntegrationWarnings: func(ctx context.Context) []string {
+		IntegrationWarnings: func(ctx context.Context) message.List {
 			return new(inventory.Cache).Warnings(ctx, cfg.Env.Running(), cfg.box)
 		},
 	}

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,12 +10,19 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/platform/problem"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/message"
+)
+
+var (
+	requestTimedOut = message.Template{Code: "request_timed_out", Text: "the request timed out; check the current state before retrying a change"}
+	internalError   = message.Template{Code: "internal_error", Text: internalDetail}
+	notCompiled     = message.Template{Code: "not_compiled", Text: "the code does not compile; nothing was changed"}
 )
 
 // internalDetail is all that callers learn of what went wrong inside.
@@ -28,7 +36,7 @@ func problemOf(err error) *api.Problem {
 	}
 	p := classify(err)
 	if p.Code != api.CodeInternal {
-		p.Diagnosis = message.CauseOf(err)
+		p.Diagnosis = cmp.Or(p.Diagnosis, message.CauseOf(err))
 	}
 	return p
 }
@@ -36,7 +44,7 @@ func problemOf(err error) *api.Problem {
 // classify returns the problem for the kind of an error.
 func classify(err error) *api.Problem {
 	if builds := deploy.BuildErrors(err); len(builds) > 0 {
-		p := endpoint.Reject(http.StatusUnprocessableEntity, api.CodeBuild, "the code does not compile; nothing was changed")
+		p := endpoint.RejectWith(http.StatusUnprocessableEntity, api.CodeBuild, notCompiled.New())
 		for _, b := range builds {
 			p.Messages = append(p.Messages, deployplan.MessagesOf(b.Package, b.Messages)...)
 		}
@@ -53,7 +61,7 @@ func classify(err error) *api.Problem {
 	case ours && e.Kind == odb.Denied:
 		return endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "%s", e.Error())
 	case errors.Is(err, context.DeadlineExceeded):
-		return endpoint.Reject(http.StatusGatewayTimeout, api.CodeTimeout, "the request timed out; check the current state before retrying a change")
+		return endpoint.RejectWith(http.StatusGatewayTimeout, api.CodeTimeout, requestTimedOut.New())
 	case errors.Is(err, context.Canceled):
 		return endpoint.Reject(499, api.CodeTimeout, "the client disconnected")
 	case closedODB(err) != nil:
@@ -63,7 +71,7 @@ func classify(err error) *api.Problem {
 	case ours && e.Kind == odb.Unavailable:
 		return unavailable(err)
 	}
-	return endpoint.Reject(http.StatusInternalServerError, api.CodeInternal, internalDetail)
+	return endpoint.RejectWith(http.StatusInternalServerError, api.CodeInternal, internalError.New())
 }
 
 // closedODB returns why the ODB takes no changes now, when that is the reason.
@@ -94,7 +102,7 @@ func invalid(e *odb.Error) *api.Problem {
 		count = "1 validation error"
 	}
 	p := endpoint.Reject(http.StatusUnprocessableEntity, api.CodeInvalid, "%sthe input has %s", what, count)
-	p.Errors = e.Faults
+	p.Errors, p.Diagnosis = e.Faults, base.NewCause(base.CauseInputInvalid)
 	return p
 }
 

@@ -22,7 +22,7 @@ type Error struct {
 
 	Public string `json:"-"` // if set, a channel's caller gets it instead of Message
 
-	Diagnosis *base.Cause `json:"-"` // why a connection has failed, if Cause does not show it; never sent to callers
+	Diagnosis *base.Cause `json:"-"` // the code of Message, if Cause does not show it; has no content, and is never sent to callers
 
 	Rejection *base.Rejection `json:"-"` // of the record, input or message that an integration has rejected; see [Call.Rejection]
 
@@ -72,6 +72,11 @@ const (
 // Errorf makes an Error with status.
 func Errorf(status int, code, format string, args ...any) *Error {
 	return &Error{Code: code, Status: status, Message: fmt.Sprintf(format, args...)}
+}
+
+// ErrorWith is [Errorf] for a message of the catalog.
+func ErrorWith(status int, code string, n *base.Notice) *Error {
+	return &Error{Code: code, Status: status, Message: n.Text, Diagnosis: n.Cause}
 }
 
 // AsError turns any error into an [*Error]. What is not one is "internal" (or

@@ -46,7 +46,7 @@ func (c *Call) Rejection() *base.Rejection {
 func (c *Call) MaskError(e *Error) *Error {
 	out := *e
 	out.Message, out.Stack, out.Details = c.Mask(e.Message), c.Mask(e.Stack), c.maskDetails(e.Details)
-	out.Public = c.Mask(e.Public)
+	out.Public, out.Diagnosis = c.Mask(e.Public), e.Diagnosis.Map(c.Mask)
 	if e.Cause != nil {
 		if text := c.Mask(e.Cause.Error()); text != e.Cause.Error() {
 			out.Cause = &maskedError{text, e.Cause}

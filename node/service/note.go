@@ -53,7 +53,7 @@ func (e *Error) Fault() trace.Fault {
 	if e == nil {
 		return trace.Fault{}
 	}
-	f := trace.Fault{Status: e.HTTPStatus(), Code: e.Code, Message: e.Explained().Message, Place: place(e.Stack)}
+	f := trace.Fault{Status: e.HTTPStatus(), Code: e.Code, Message: e.Explained().Message, Place: place(e.Stack), Cause: e.Diagnosis}
 	if e.Cause != nil && !strings.HasSuffix(e.Message, e.Cause.Error()) {
 		f.Message += ": " + e.Cause.Error()
 	}

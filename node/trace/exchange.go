@@ -3,6 +3,8 @@ package trace
 import (
 	"sync"
 	"time"
+
+	"signalbox.internal/odb/message"
 )
 
 // Kind says what a span is about.
@@ -29,7 +31,7 @@ type Fault struct {
 	Message string // with its cause, for operators
 	Place   string // file:line of the service's own source; empty: not known
 
-	Cause string // of a connection's operation: the code of its cause; empty: not known
+	Cause *message.Cause // of Message, without content; nil: not known
 }
 
 // Span is one thing that was done within an exchange.
@@ -44,6 +46,7 @@ type Span struct {
 	Target    string        // of a connection: what the operation addresses; see [SetTarget]
 	Template  string        // of an outgoing HTTP request: Target without the values of its parameters
 	Result    string        // of a connection: such as an HTTP status
+	Rows      *int64        // of a SQL statement: the number that Result states
 	Began     time.Duration // after the exchange
 	Took      time.Duration // 0 while it goes on
 	Fault     Fault
@@ -275,7 +278,7 @@ func (e *Exchange) FailedWith(cause string) (connection string) {
 		return ""
 	}
 	for i := range e.spans {
-		if e.spans[i].Fault.Cause == cause {
+		if e.spans[i].Fault.Cause.Is(cause) {
 			return e.spans[i].Name
 		}
 	}

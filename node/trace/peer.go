@@ -3,6 +3,7 @@ package trace
 import (
 	"cmp"
 	"context"
+	"strconv"
 )
 
 // Peer describes the remote system of an outgoing connection. It contains no credentials, and
@@ -43,6 +44,16 @@ func SetTargetWithTemplate(ctx context.Context, target, template string) {
 // SetResult records the result of the operation in the span of ctx, such as an HTTP status.
 func SetResult(ctx context.Context, result string) {
 	updateSpan(ctx, func(_ *Exchange, s *Span) { s.Result = result })
+}
+
+// SetRows is [SetResult] for the number of rows that a statement has returned or changed.
+func SetRows(ctx context.Context, rows int64) {
+	updateSpan(ctx, func(_ *Exchange, s *Span) {
+		s.Result, s.Rows = strconv.FormatInt(rows, 10)+" rows", new(rows)
+		if rows == 1 {
+			s.Result = "1 row"
+		}
+	})
 }
 
 // Redacts reports whether the message of ctx must be recorded without the values of fields with this name.

@@ -58,9 +58,18 @@ type Template struct {
 
 // New returns the message for parameters that are given as pairs of name and value.
 func (t Template) New(pairs ...string) *Notice {
-	placeholders := make([]string, 0, len(pairs))
+	params := make(map[string]string, len(pairs)/2)
 	for i := 0; i+1 < len(pairs); i += 2 {
-		placeholders = append(placeholders, "{"+pairs[i]+"}", pairs[i+1])
+		params[pairs[i]] = pairs[i+1]
 	}
-	return &Notice{Text: strings.NewReplacer(placeholders...).Replace(t.Text), Cause: NewCause(t.Code, pairs...)}
+	return &Notice{Text: Fill(t.Text, params), Cause: NewCause(t.Code, pairs...)}
+}
+
+// Fill replaces each {name} in a text with its parameter.
+func Fill(text string, params map[string]string) string {
+	placeholders := make([]string, 0, 2*len(params))
+	for name, value := range params {
+		placeholders = append(placeholders, "{"+name+"}", value)
+	}
+	return strings.NewReplacer(placeholders...).Replace(text)
 }

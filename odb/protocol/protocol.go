@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"signalbox.internal/odb/message"
 )
 
 // Protocol is one type of outgoing connection.
@@ -31,7 +33,7 @@ type Protocol struct {
 type Settings struct {
 	Struct reflect.Type // has the tags of odb.Field; nil if there are no settings
 	// Validate reports the errors in a complete spec. It can be nil.
-	Validate func(spec any, report func(pointer, message string))
+	Validate func(spec any, report func(pointer string, fault *message.Notice))
 }
 
 var (

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/sqldb"
 )
 
@@ -70,6 +71,8 @@ type fault struct {
 	Faults  odb.Faults // validation errors
 	Cause   string     // empty if there are only validation errors
 
+	Diagnosis *message.Cause // of Cause
+
 	Moved  *odb.Moved // set if the cause has one of these types
 	Frozen *odb.Frozen
 }
@@ -86,11 +89,11 @@ func encodeError(err error) *fault {
 		return &fault{Kind: e.Kind, Op: e.Op, Key: e.Key, Moved: moved, Frozen: frozen}
 	}
 	if !ok || e.Error() != err.Error() { // preserve the wrapping text
-		return &fault{Kind: odb.KindOf(err), Cause: err.Error()}
+		return &fault{Kind: odb.KindOf(err), Cause: err.Error(), Diagnosis: message.CauseOf(err)}
 	}
 	f := &fault{Kind: e.Kind, Op: e.Op, Key: e.Key, Faults: e.Faults}
 	if e.Err != nil {
-		f.Cause = e.Err.Error()
+		f.Cause, f.Diagnosis = e.Err.Error(), message.CauseOf(e.Err)
 	}
 	return f
 }
@@ -107,7 +110,7 @@ func (f *fault) err() error {
 	case f.Frozen != nil:
 		e.Err = f.Frozen
 	case f.Cause != "":
-		e.Err = errors.New(f.Cause)
+		e.Err = &message.Notice{Text: f.Cause, Cause: f.Diagnosis}
 	}
 	return e
 }

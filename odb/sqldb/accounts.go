@@ -9,7 +9,10 @@ import (
 	"slices"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var nameInUse = message.Template{Code: "name_in_use", Text: "the name is already in use"}
 
 // maxPassword is the longest password hash, in characters.
 const maxPassword = 400
@@ -23,7 +26,7 @@ func (db *DB) CreateAccount(ctx context.Context, a odb.Account) error {
 	}
 	return db.change(ctx, op, a.Name, func(t *tx) error {
 		if _, err := t.account(op, a.Name); err == nil {
-			return odb.Errorf(odb.Conflict, op, a.Name, "the name is already in use")
+			return &odb.Error{Kind: odb.Conflict, Op: op, Key: a.Name, Err: nameInUse.New()}
 		} else if odb.KindOf(err) != odb.NotFound {
 			return err
 		}
@@ -49,7 +52,7 @@ func checkAccount(op string, a *odb.Account) error {
 	a.Name = odb.CleanName(a.Name)
 	var faults odb.Faults
 	if err := odb.CheckName(a.Name); err != nil {
-		faults.Add("/name", "%v", err)
+		faults.Report("/name", message.Of(err))
 	}
 	if a.Role.Level() == 0 {
 		faults.Add("/role", "%s", roleFault(a.Role))

@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // The longest texts of a change set's header, in characters; see the schema.
@@ -28,7 +29,7 @@ type checkedChange struct {
 // check finds every fault of a change set that shows without the database.
 func check(set odb.ChangeSet) ([]checkedChange, error) {
 	if len(set.Changes) == 0 {
-		return nil, invalid("the change set is empty")
+		return nil, invalidInput("the change set is empty")
 	}
 	written := 0 // deletes are not limited, so that an oversized cluster can shrink
 	for _, c := range set.Changes {
@@ -48,7 +49,7 @@ func check(set odb.ChangeSet) ([]checkedChange, error) {
 	return out, f.faults.Err("", "")
 }
 
-func invalid(format string, args ...any) error {
+func invalidInput(format string, args ...any) error {
 	return &odb.Error{Kind: odb.Invalid, Err: fmt.Errorf(format, args...)}
 }
 
@@ -60,22 +61,26 @@ type faultList struct {
 }
 
 func (f *faultList) add(key, pointer, format string, args ...any) {
-	msg := fmt.Sprintf(format, args...)
+	f.report(key, pointer, &message.Notice{Text: fmt.Sprintf(format, args...)})
+}
+
+func (f *faultList) report(key, pointer string, n *message.Notice) {
+	fault := odb.Fault{Pointer: pointer, Message: n.Text, Cause: n.Cause}
 	if f.many {
-		msg = key + ": " + msg
+		fault.Message, fault.Cause = key+": "+n.Text, n.Cause.With("definition", key)
 	}
-	f.faults = append(f.faults, odb.Fault{Pointer: pointer, Message: msg})
+	f.faults = append(f.faults, fault)
 }
 
 // addError takes over the faults of what odb found wrong with a change.
 func (f *faultList) addError(key string, err error) {
 	e, ok := err.(*odb.Error) //nolint:errorlint // odb returns it bare
 	if !ok || len(e.Faults) == 0 {
-		f.add(key, "", "%v", err)
+		f.report(key, "", message.Of(err))
 		return
 	}
 	for _, x := range e.Faults {
-		f.add(key, x.Pointer, "%s", x.Message)
+		f.report(key, x.Pointer, &message.Notice{Text: x.Message, Cause: x.Cause})
 	}
 }
 

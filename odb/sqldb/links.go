@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/invalid"
 )
 
 // reference is a row of odb_ref.
@@ -61,7 +62,7 @@ func (a *applier) resolve() error {
 			w.to = a.id(w.key)
 		}
 		if w.to == "" {
-			a.faults.add(w.edit.after.key(), w.ref.Pointer, "%s %q does not exist", w.ref.Kind, w.ref.Name)
+			a.faults.report(w.edit.after.key(), w.ref.Pointer, invalid.Missing.New("kind", w.ref.Kind, "name", w.ref.Name))
 			continue
 		}
 		a.plan.newRefs = append(a.plan.newRefs, reference{from: w.edit.after.id, to: w.to, field: w.ref.Pointer})

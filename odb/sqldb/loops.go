@@ -42,7 +42,7 @@ func (a *applier) checkLoops() error {
 			return a.faults.faults.Err("", "")
 		}
 	}
-	return invalid("%s", named(0))
+	return invalidInput("%s", named(0))
 }
 
 // refsAfter returns the references within kinds as the set leaves them, by the id that

@@ -3,10 +3,12 @@ package sqldb
 import (
 	"database/sql"
 	"fmt"
-	"strings"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var stillUsed = message.Template{Code: "still_used", Text: "it is used by {definitions}"}
 
 // move leads an untouched definition's references to the one that took over a name.
 type move struct{ from, oldTo, newTo string }
@@ -161,8 +163,9 @@ func (a *applier) checkDeletes() error {
 
 // inUse is the error for deleting a definition that users refer to.
 func (a *applier) inUse(e *edit, users []row) (err error) {
-	var names []string
+	var names, keys []string
 	for _, r := range users {
+		keys = append(keys, r.key())
 		names = append(names, fmt.Sprintf("%s %q", r.kind, r.name))
 	}
 	if e.before.kind == odb.KindVariable {
@@ -170,14 +173,10 @@ func (a *applier) inUse(e *edit, users []row) (err error) {
 			return err
 		}
 	}
-	return odb.Errorf(odb.Conflict, string(e.op), e.before.key(), "it is used by %s", listed(names))
+	n := stillUsed.Listing("definitions", names, maxListed)
+	n.Cause = n.Cause.With("definitions", message.Names(keys, maxListed)) // the pages label each key
+	return &odb.Error{Kind: odb.Conflict, Op: string(e.op), Key: e.before.key(), Err: n}
 }
 
-// listed joins names, and counts those that would make the text too long.
-func listed(names []string) string {
-	const most = 10
-	if len(names) <= most {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
-}
+// maxListed limits the users that an error names.
+const maxListed = 10

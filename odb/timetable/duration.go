@@ -10,7 +10,11 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"signalbox.internal/odb/message"
 )
+
+var notDuration = message.Template{Code: "setting_duration", Text: "{value} is not a duration; {advice}"}
 
 // fractions are the units below one second; [units] has the others.
 var fractions = map[string]time.Duration{
@@ -99,7 +103,7 @@ func badDuration(text string) error {
 	default:
 		advice = DurationHint
 	}
-	return fmt.Errorf("%q is not a duration; %s", clip(text), advice)
+	return notDuration.New("value", strconv.Quote(clip(text)), "advice", advice)
 }
 
 // durationAdvice returns the correction for a common mistake, or "".

@@ -6,11 +6,20 @@ import (
 	"math"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/textlimit"
 	"signalbox.internal/odb/timezone"
+)
+
+var (
+	scheduleMissing = message.Template{Code: "setting_schedule", Text: "is required unless interval or at is set"}
+	unknownZone     = message.Template{Code: "setting_zone", Text: "{value} is not an IANA time zone; use a name such as {example}"}
+	offsetAsZone    = message.Template{Code: "setting_zone_offset", Text: "{value} is not an IANA time zone; {advice}"}
 )
 
 // Rule says when something is due, in people's words; exactly one of Cron, Interval and At.
@@ -29,14 +38,17 @@ type Rule struct {
 
 // Fault is what is wrong with one field of a rule. Text goes on after the field's name:
 // `has an invalid hour "25" (0 to 23)`.
-type Fault struct{ Field, Text string }
+type Fault struct {
+	Field string
+	message.Notice
+}
 
 // faults collects what is wrong.
 type faults []Fault
 
 func (f *faults) add(field string, err error) {
 	if err != nil {
-		*f = append(*f, Fault{field, err.Error()})
+		*f = append(*f, Fault{field, *message.Of(err)})
 	}
 }
 
@@ -85,7 +97,7 @@ func (t *Table) trigger(r Rule, start moment, clock *wall) (string, error) {
 	given := ""
 	for _, x := range [][2]string{{"cron", r.Cron}, {"interval", r.Interval}, {"at", r.At}} {
 		if x[1] != "" && given != "" {
-			return x[0], fmt.Errorf("cannot be combined with %s; cron, interval and at are mutually exclusive", given)
+			return x[0], invalid.Combined.New("other", given).Extended("; cron, interval and at are mutually exclusive")
 		}
 		if x[1] != "" {
 			given = x[0]
@@ -93,7 +105,7 @@ func (t *Table) trigger(r Rule, start moment, clock *wall) (string, error) {
 	}
 	switch {
 	case given == "":
-		return "cron", errors.New("is required unless interval or at is set")
+		return "cron", scheduleMissing.New()
 	case r.Cron != "":
 		c, err := parseCron(r.Cron)
 		clock.times, t.due = c, clock
@@ -159,10 +171,10 @@ func findZone(name string) (*time.Location, error) {
 		if _, err := timezone.Load(fixed); err == nil && strings.Trim(offset[3], ":0") == "" {
 			advice += ", or " + fixed + " for a fixed offset (the sign in Etc names is inverted)"
 		}
-		return time.UTC, fmt.Errorf("%q is not an IANA time zone; %s", clip(name), advice)
+		return time.UTC, offsetAsZone.New("value", strconv.Quote(clip(name)), "advice", advice)
 	}
 	if err != nil {
-		return time.UTC, fmt.Errorf("%q is not an IANA time zone; use a name such as %s", clip(name), likeZone(name))
+		return time.UTC, unknownZone.New("value", strconv.Quote(clip(name)), "example", likeZone(name))
 	}
 	return loc, nil
 }

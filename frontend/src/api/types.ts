@@ -1747,6 +1747,8 @@ export interface Job {
   warning?: string;
   /** why the job is paused: operator, job_failures or cluster_paused */
   cause?: Cause;
+  /** the parts of warning, with their causes */
+  notices?: Notice[];
 }
 
 /** PauseJobs keeps jobs from being called by their schedule. */
@@ -1802,6 +1804,8 @@ export interface JobPreview {
   faults?: Faults;
   /** settings that are valid but ambiguous */
   warnings?: string[];
+  /** the warnings, with their causes */
+  notices?: Notice[];
 }
 
 /** Run is one planned call of a job and what became of it. */
@@ -1852,6 +1856,8 @@ export interface Planned {
   note?: string;
   /** why the job's schedule is ambiguous */
   warning?: string;
+  /** the parts of warning, with their causes */
+  notices?: Notice[];
 }
 
 /** WhyNot answers why a job was or was not called at a time. */
@@ -2334,6 +2340,8 @@ export interface MessageAttempt {
   corrected_by?: string;
   /** the parts of the error, if an integration has rejected a record, an input or a message */
   rejection?: Rejection;
+  /** a code for the error, if it has one */
+  diagnosis?: Cause;
 }
 
 /** Discard selects failed messages to resolve without processing them. */
@@ -2353,6 +2361,8 @@ export interface Discarded {
   error?: string;
   /** the message was discarded, but its source may still hold it */
   warning?: string;
+  /** the parts of warning, with their causes */
+  notices?: Notice[];
 }
 
 /** DiscardedMessages are the results of one request. */
@@ -2443,7 +2453,7 @@ export interface Message {
   attempts?: number;
   /** attempts, oldest first, if there are several; a long history omits the oldest */
   history?: MessageAttempt[];
-  /** a code for the error, if a connection has caused it; the parameter connection names it */
+  /** a code for the error, if it has one; the parameter connection names a connection that has caused it */
   diagnosis?: Cause;
   /** the parts of the error, if an integration has rejected a record, an input or a message */
   rejection?: Rejection;
@@ -2596,6 +2606,10 @@ export interface Span {
   place?: string;
   /** the parts of the error, if an integration has rejected a record, an input or a message */
   rejection?: Rejection;
+  /** a code for the error, if it has one */
+  diagnosis?: Cause;
+  /** the number of rows, if result states one */
+  rows?: number;
 }
 
 /** Resend has messages sent again, each under a new correlation id. */
@@ -2657,6 +2671,10 @@ export interface Resent {
   editable?: Content;
   /** the parts of the error, if an integration has rejected a record, an input or a message */
   rejection?: Rejection;
+  /** a code for the error, if it has one */
+  diagnosis?: Cause;
+  /** the parts of warning, with their causes */
+  notices?: Notice[];
 }
 
 /** ResentMessages is what became of the messages of one request. */
@@ -4328,6 +4346,8 @@ export interface Status {
   files?: FileProgress[];
   /** conditions that need an administrator although all definitions are active, such as code missing from the ODB or accounts lost with an ODB */
   warnings?: string[];
+  /** the warnings, with their causes */
+  notices?: Notice[];
 }
 
 /** Requests is what the channels of the whole cluster did. */
@@ -4442,6 +4462,8 @@ export interface FiguresRange {
   points?: FiguresPoint[];
   /** which data is missing, and why */
   warning?: string;
+  /** the parts of warning, with their causes */
+  notices?: Notice[];
 }
 
 /** RangeFigures are the figures of one name. */
@@ -4878,6 +4900,8 @@ export interface Trial {
   messages: BuildMessage[];
   /** how the call differs from the original */
   warning?: string;
+  /** the parts of warning, with their causes */
+  notices?: Notice[];
 }
 
 /** TrialOperation is an operation that a trial ran or blocked. */
@@ -4954,6 +4978,8 @@ export interface UpgradeMember {
   platform: string;
   /** why the member cannot be upgraded remotely */
   obstacle?: string;
+  /** a code for the obstacle */
+  cause?: Cause;
 }
 
 /** BeginClusterUpgrade is the request to start a cluster upgrade. */
@@ -5075,6 +5101,8 @@ export interface WorkflowRun {
   open_children?: number;
   /** why it is paused: restored_run */
   cause?: Cause;
+  /** the parts of warning, with their causes */
+  notices?: Notice[];
 }
 
 /** WorkflowRunDetail is a run with its content and history. */
@@ -5192,6 +5220,8 @@ export interface WorkflowOutcome {
   detail?: string;
   /** what the action repeats, skips or leaves as it is, one item per line; also with dry_run */
   warning?: string;
+  /** the parts of warning, with their causes */
+  notices?: Notice[];
 }
 
 /** AppInfo says what answers below /api. */
@@ -6187,6 +6217,7 @@ export interface IntegrationProblem {
   args?: Record<string, string>;
   message: string;
   warning?: boolean;
+  cause?: Cause;
 }
 
 /** Reply is the response to the HTTP request that has started the run. Its fields are below json, xml, text or headers. */
@@ -7098,6 +7129,10 @@ export interface IntegrationRun {
   not_removed?: IntegrationNotRemoved;
   /** the parts of the error, if an integration has rejected a record, an input or a message */
   rejection?: Rejection;
+  /** a code for the error, if it has one */
+  diagnosis?: Cause;
+  /** the business keys of the record that rejection describes */
+  keys?: BusinessKey[];
 }
 
 /** Activity describes the runs of one integration on all nodes. */
@@ -7797,6 +7832,8 @@ export const CauseCode = {
   CheckFailed: "check_failed",
   FolderNotAllowed: "folder_not_allowed",
   ConnectionReadOnly: "connection_read_only",
+  InputInvalid: "input_invalid",
+  Exception: "exception",
   NodeNotListening: "node_not_listening",
   NotControlPort: "not_control_port",
   OtherCluster: "other_cluster",
@@ -7881,7 +7918,6 @@ export const Code = {
 export const Text = {
   ServiceFailed: "the service failed",
   ServiceLog: "service log",
-  JobsFailed: "jobs: the last run failed for ",
   CommandFailed: "error:",
   ConfigChanged: "configuration changed",
   ChangeCount: "changes",

@@ -6,7 +6,7 @@ import type { Cluster } from '../api/types'
 import { manualHref } from '../shared/router/manual'
 import { href, type Route } from '../shared/router/router'
 import { ClusterTile } from '../shared/ui/ClusterTile'
-import { type Language, languages, roleName, setLanguage, t, useLanguage } from '../text'
+import { type Language, languageNames, roleName, setLanguage, t, useLanguage } from '../text'
 import { looks, useLook } from '../theme/mode'
 import { Health } from './Health'
 import { topicOf } from './manual'
@@ -65,7 +65,7 @@ function AppMenu({ fixed, onHelp }: { fixed: boolean; onHelp: () => void }) {
         <Menu.Label>{t('shell.look')}</Menu.Label>
         {looks.map((one) => <Menu.RadioItem key={one} value={one} checked={look === one} closeMenuOnClick onChange={() => setLook(one)}>{t(`look.${one}`)}</Menu.RadioItem>)}
         <Menu.Label>{t('shell.language')}</Menu.Label>
-        {(Object.keys(languages) as Language[]).map((one) => <Menu.RadioItem key={one} value={one} lang={one} checked={language === one} closeMenuOnClick onChange={() => setLanguage(one)}>{languages[one]['language.name'] as string}</Menu.RadioItem>)}
+        {(Object.keys(languageNames) as Language[]).map((one) => <Menu.RadioItem key={one} value={one} lang={one} checked={language === one} closeMenuOnClick onChange={() => setLanguage(one)}>{languageNames[one]}</Menu.RadioItem>)}
         <Menu.Divider />
         <Menu.Item onClick={onHelp} rightSection={<kbd>?</kbd>}>{t('keys.title')}</Menu.Item>
         {!fixed && (

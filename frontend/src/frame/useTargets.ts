@@ -6,14 +6,14 @@ import { isReadable } from '../api/reachability'
 import type { Cluster } from '../api/types'
 import { href } from '../shared/router/router'
 import { kindName } from '../shared/ui/kinds'
-import { t, useLanguage } from '../text'
-import { appTargets, clusterTargets, type Item } from './targets'
+import { loadLanguage, t, useLanguage } from '../text'
+import { type Keywords, appTargets, clusterTargets, type Item } from './targets'
 
 /** `near` has the screens and actions of the current cluster and of the app. `far` has those of other clusters, and all definitions. */
 export function useTargets(clusters: Cluster[], current: Cluster | undefined): { near: Item[]; far: Item[] } {
   const fixed = useFixed()
   const language = useLanguage()
-  const keywords = useQuery({ queryKey: ['keywords'], staleTime: Infinity, queryFn: async () => (await import('./keywords')).keywords }).data ?? {}
+  const keywords = useQuery({ queryKey: ['keywords'], staleTime: Infinity, queryFn: loadKeywords }).data ?? {}
   const listed = clusters.filter((one) => !one.unsupported && (one === current || one.signed_in_as))
   // The key is that of useKinds, so the sidebar's cluster has its lists at once.
   const kinds = useQueries({
@@ -45,4 +45,10 @@ async function readObjects(cluster: Cluster, signal: AbortSignal): Promise<Item[
 async function readIntegrations(cluster: Cluster, signal: AbortSignal): Promise<Item[]> {
   const list = await api.listIntegrations(cluster.id, {}, { signal }).catch(() => undefined)
   return list?.items.map(({ name }) => ({ title: name, hint: `${t('palette.integration')} · ${cluster.name}`, to: href(['c', cluster.id, 'integrations', name]) })) ?? []
+}
+
+/** The titles of every language are keywords too. */
+async function loadKeywords(): Promise<Keywords> {
+  const [{ keywords }] = await Promise.all([import('./keywords'), loadLanguage('de')])
+  return keywords
 }

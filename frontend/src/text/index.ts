@@ -1,6 +1,5 @@
 // The one catalogue of texts. English is the reference; every other language has the same keys.
 import { useSyncExternalStore } from 'react'
-import { de } from './de'
 import { en } from './en'
 import type { Text } from './text'
 
@@ -10,8 +9,27 @@ export type Key = keyof typeof en
 export type Catalogue = Record<Key, Text>
 type Args = Record<string, string | number>
 
-export const languages = { en: en as Catalogue, de: de as Catalogue }
-export type Language = keyof typeof languages
+export const languageNames = { en: 'English', de: 'Deutsch' }
+export type Language = keyof typeof languageNames
+
+/** The texts by language. Until a language is loaded, it has the English ones. */
+export const languages: Record<Language, Catalogue> = { en, de: en }
+
+let germanMessages: ReadonlyMap<string, string> | undefined
+
+const isLoaded = (one: Language): boolean => one === 'en' || germanMessages !== undefined
+
+/** Only English is part of the first script. If another language cannot be loaded, its texts remain English. */
+export async function loadLanguage(wanted: Language): Promise<void> {
+  if (isLoaded(wanted)) return
+  const german = await import('./german').catch((): undefined => undefined)
+  if (!german) return
+  languages.de = german.de
+  germanMessages = german.germanMessages
+}
+
+/** The translation of one of the server's messages. It is undefined in English, whose sentence the server sends. */
+export const messageText = (code: string): string | undefined => (language === 'de' ? germanMessages?.get(code) : undefined)
 
 const stored = 'signalbox.language'
 const listeners = new Set<() => void>()
@@ -26,10 +44,18 @@ function firstLanguage(): Language {
   return 'en'
 }
 
+let chosen: Language | undefined
+
+/** Takes effect at once if the language is loaded, and otherwise when it is. */
 export function setLanguage(next: Language): void {
-  language = next
+  chosen = next
   localStorage.setItem(stored, next)
-  for (const listener of listeners) listener()
+  const activate = (): void => {
+    language = chosen ?? next
+    for (const listener of listeners) listener()
+  }
+  if (isLoaded(next)) activate()
+  else void loadLanguage(next).then(activate)
 }
 
 export const currentLanguage = (): Language => language

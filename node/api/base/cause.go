@@ -127,6 +127,12 @@ const (
 	CauseConnectionReadOnly  = "connection_read_only" // its settings do not allow writes
 )
 
+// The causes that several parts report.
+const (
+	CauseInputInvalid = "input_invalid" // the problem lists the validation errors
+	CauseException    = "exception"     // a service has thrown an error of a named class, such as TypeError
+)
+
 // The causes of the desktop app's failures to reach a cluster, in addition to those of remote systems.
 const (
 	CauseNodeNotListening = "node_not_listening"

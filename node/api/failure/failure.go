@@ -12,6 +12,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"strconv"
 
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb/syserr"
@@ -130,13 +131,14 @@ func ofSystem(err error) string {
 	return ""
 }
 
-// OfStatus returns the cause of an HTTP response that is not a success.
+// OfStatus returns the cause of an HTTP response that is not a success. Its parameter is the status.
 func OfStatus(status int) *base.Cause {
+	code := base.CauseRequestRejected
 	switch {
 	case status == http.StatusUnauthorized, status == http.StatusForbidden:
-		return base.NewCause(base.CauseCredentialsRejected)
+		code = base.CauseCredentialsRejected
 	case status == http.StatusTooManyRequests, status >= http.StatusInternalServerError:
-		return base.NewCause(base.CauseServerError)
+		code = base.CauseServerError
 	}
-	return base.NewCause(base.CauseRequestRejected)
+	return base.NewCause(code, "status", strconv.Itoa(status))
 }

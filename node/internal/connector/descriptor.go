@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/library/nodemessage"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/protocol"
 )
 
@@ -98,10 +99,10 @@ func Declare(connectors []Connector) error {
 }
 
 func declaredSettings[S odb.Spec](zero any, validate func(S) odb.Faults) protocol.Settings {
-	return protocol.Settings{Struct: reflect.TypeOf(zero), Validate: func(spec any, report func(pointer, message string)) {
+	return protocol.Settings{Struct: reflect.TypeOf(zero), Validate: func(spec any, report func(pointer string, fault *message.Notice)) {
 		if s, ok := spec.(S); ok && validate != nil {
 			for _, fault := range validate(s) {
-				report(fault.Pointer, fault.Message)
+				report(fault.Pointer, &message.Notice{Text: fault.Message, Cause: fault.Cause})
 			}
 		}
 	}}

@@ -184,6 +184,7 @@ type Failure struct {
 	Pauses int `json:"-"`
 
 	Rejection *base.Rejection `json:"-"` // see [service.Error.Rejection]
+	Diagnosis *base.Cause     `json:"-"` // see [service.Error.Diagnosis]
 }
 
 // Verdict is what became of a delivery.

@@ -14,6 +14,8 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 )
 
 // isDryRun reports whether a request body sets its DryRun field, so that no handler can forget to
@@ -51,7 +53,7 @@ func DecodeStrict(text []byte, into any, parseTime func(string) (time.Time, erro
 		return err
 	}
 	if err := json.Unmarshal(text, into); err != nil {
-		faults.Add("", "%v", err)
+		faults.Report("", message.Of(err))
 	}
 	return faults.Err("read", "the request body")
 }
@@ -120,7 +122,7 @@ func fitStruct(obj map[string]any, t reflect.Type, at string, faults *odb.Faults
 			given = false
 		}
 		if !given && !strings.Contains(options, "omitempty") && !strings.Contains(options, "omitzero") {
-			faults.Add(at+"/"+name, "%s is required", name)
+			faults.Report(at+"/"+name, invalid.FieldRequired.New("field", name))
 		}
 		checkType(value, f.Type, at+"/"+name, faults)
 	}

@@ -6,10 +6,13 @@ import (
 	"fmt"
 	"net/http"
 	"reflect"
+	"strconv"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/odb/message"
 )
+
+var notFound = message.Template{Code: "object_not_found", Text: "{kind} {name} not found"}
 
 // Reject returns an error that is sent to the caller unchanged.
 func Reject(status int, code, format string, args ...any) *api.Problem {
@@ -23,7 +26,7 @@ func RejectWith(status int, code string, n *message.Notice) *api.Problem {
 
 // NotFound rejects a request for an object that does not exist.
 func NotFound(kind, name string) error {
-	return Reject(http.StatusNotFound, api.CodeNotFound, "%s %q not found", kind, name)
+	return RejectWith(http.StatusNotFound, api.CodeNotFound, notFound.New("kind", kind, "name", strconv.Quote(name)))
 }
 
 // Marshal encodes a response: like json.Marshal, but without escaping <, > and &.

@@ -5,7 +5,10 @@ import (
 	"slices"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var referenceMissing = message.Template{Code: "setting_missing", Text: `{definition}: {kind} "{name}" does not exist`}
 
 // After returns the configuration that results from a plan whose renames have specs.
 func After(current *odb.Snapshot, planned []odb.PlannedChange) *odb.Snapshot {
@@ -58,7 +61,7 @@ func CheckLinks(before, after *odb.Snapshot) error {
 			if _, existed := before.Get(ref.Kind, ref.Name); existed {
 				faults.Add(ref.Pointer, "%s: refers to %s %q, which would be deleted", d.Key(), ref.Kind, ref.Name)
 			} else {
-				faults.Add(ref.Pointer, "%s: %s %q does not exist", d.Key(), ref.Kind, ref.Name)
+				faults.Report(ref.Pointer, referenceMissing.New("definition", d.Key(), "kind", ref.Kind, "name", ref.Name))
 			}
 		}
 		claimer, ok := d.S.(odb.Claimer)

@@ -3,6 +3,7 @@ package integrationapi
 import (
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 )
 
@@ -44,6 +45,9 @@ type Run struct {
 	NotRemoved *NotRemoved `json:"not_removed,omitempty" jsonschema:"why it has removed no rows from its mirrored tables"`
 
 	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected a record, an input or a message"`
+
+	Diagnosis *base.Cause       `json:"diagnosis,omitempty" jsonschema:"a code for the error, if it has one"`
+	Keys      []api.BusinessKey `json:"keys,omitempty" jsonschema:"the business keys of the record that rejection describes"`
 }
 
 // Activity describes the runs of one integration on all nodes.

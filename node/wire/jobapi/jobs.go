@@ -64,6 +64,8 @@ type Job struct {
 	Warning  string    `json:"warning,omitempty" jsonschema:"why the job's schedule is ambiguous"`
 
 	Cause *base.Cause `json:"cause,omitempty" jsonschema:"why the job is paused: operator, job_failures or cluster_paused"`
+
+	Notices []base.Notice `json:"notices,omitempty" jsonschema:"the parts of warning, with their causes"`
 }
 
 // PauseJobs keeps jobs from being called by their schedule.
@@ -105,6 +107,8 @@ type JobPreview struct {
 	Next     []Planned  `json:"next" jsonschema:"empty if the job never runs automatically"`
 	Faults   odb.Faults `json:"faults,omitempty" jsonschema:"validation errors in the spec"`
 	Warnings []string   `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous"`
+
+	Notices []base.Notice `json:"notices,omitempty" jsonschema:"the warnings, with their causes"`
 }
 
 // Run is one planned call of a job and what became of it.
@@ -142,6 +146,8 @@ type Planned struct {
 	Local   string    `json:"local" jsonschema:"in the job's time zone, with UTC offset"`
 	Note    string    `json:"note,omitempty" jsonschema:"how a clock change affects this run"`
 	Warning string    `json:"warning,omitempty" jsonschema:"why the job's schedule is ambiguous"`
+
+	Notices []base.Notice `json:"notices,omitempty" jsonschema:"the parts of warning, with their causes"`
 }
 
 // WhyNot answers why a job was or was not called at a time.

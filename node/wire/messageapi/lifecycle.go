@@ -44,6 +44,8 @@ type MessageAttempt struct {
 	CorrectedBy string `json:"corrected_by,omitempty" jsonschema:"the account that edited the input of this resend"`
 
 	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected a record, an input or a message"`
+
+	Diagnosis *base.Cause `json:"diagnosis,omitempty" jsonschema:"a code for the error, if it has one"`
 }
 
 // Discard selects failed messages to resolve without processing them.
@@ -59,6 +61,8 @@ type Discarded struct {
 	Outcome string `json:"outcome" jsonschema:"discarded, or skipped for the reason in error"`
 	Error   string `json:"error,omitempty"`
 	Warning string `json:"warning,omitempty" jsonschema:"the message was discarded, but its source may still hold it"`
+
+	Notices []base.Notice `json:"notices,omitempty" jsonschema:"the parts of warning, with their causes"`
 }
 
 // DiscardedMessages are the results of one request.

@@ -7,6 +7,7 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/jobapi"
+	"signalbox.internal/odb/message"
 )
 
 // Message is one that came through the cluster, and what became of it.
@@ -64,7 +65,7 @@ type Message struct {
 	Attempts   int              `json:"attempts,omitempty" jsonschema:"number of stored attempts, including resends"`
 	History    []MessageAttempt `json:"history,omitempty" jsonschema:"attempts, oldest first, if there are several; a long history omits the oldest"`
 
-	Diagnosis *base.Cause `json:"diagnosis,omitempty" jsonschema:"a code for the error, if a connection has caused it; the parameter connection names it"`
+	Diagnosis *base.Cause `json:"diagnosis,omitempty" jsonschema:"a code for the error, if it has one; the parameter connection names a connection that has caused it"`
 
 	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected a record, an input or a message"`
 }
@@ -180,6 +181,9 @@ type Span struct {
 	Place     string    `json:"place,omitempty" jsonschema:"file:line of the failure in the service's source"`
 
 	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected a record, an input or a message"`
+
+	Diagnosis *base.Cause `json:"diagnosis,omitempty" jsonschema:"a code for the error, if it has one"`
+	Rows      *int64      `json:"rows,omitempty" jsonschema:"the number of rows, if result states one"`
 }
 
 // Resend has messages sent again, each under a new correlation id.
@@ -240,6 +244,14 @@ type Resent struct {
 	Editable *Content `json:"editable,omitempty" jsonschema:"the complete original input, if edit was set and the message can be corrected"`
 
 	Rejection *base.Rejection `json:"rejection,omitempty" jsonschema:"the parts of the error, if an integration has rejected a record, an input or a message"`
+
+	Diagnosis *base.Cause   `json:"diagnosis,omitempty" jsonschema:"a code for the error, if it has one"`
+	Notices   []base.Notice `json:"notices,omitempty" jsonschema:"the parts of warning, with their causes"`
+}
+
+// SetWarnings sets the warning and its parts.
+func (r *Resent) SetWarnings(warnings message.List) {
+	r.Warning, r.Notices = warnings.Join("; "), warnings
 }
 
 // ResentMessages is what became of the messages of one request.

@@ -55,6 +55,8 @@ type Status struct {
 	Files []channelapi.FileProgress `json:"files,omitempty" jsonschema:"files that channels are processing in batches, on all responding nodes"`
 
 	Warnings []string `json:"warnings,omitempty" jsonschema:"conditions that need an administrator although all definitions are active, such as code missing from the ODB or accounts lost with an ODB"`
+
+	Notices []base.Notice `json:"notices,omitempty" jsonschema:"the warnings, with their causes"`
 }
 
 // Requests is what the channels of the whole cluster did.

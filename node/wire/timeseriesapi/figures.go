@@ -5,6 +5,7 @@ import (
 	"encoding/csv"
 	"time"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/library/formula"
 )
 
@@ -29,6 +30,8 @@ type FiguresRange struct {
 	All     RangeFigures   `json:"all" jsonschema:"totals across all names"`
 	Points  []FiguresPoint `json:"points,omitempty" jsonschema:"time series across all items, in chronological order"`
 	Warning string         `json:"warning,omitempty" jsonschema:"which data is missing, and why"`
+
+	Notices []base.Notice `json:"notices,omitempty" jsonschema:"the parts of warning, with their causes"`
 }
 
 // RangeFigures are the figures of one name.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire/messageapi"
 )
 
@@ -39,6 +40,8 @@ type Trial struct {
 	Log        []string            `json:"log" jsonschema:"the first 100 lines that the code logged"`
 	Messages   []api.BuildMessage  `json:"messages" jsonschema:"why the package does not compile"`
 	Warning    string              `json:"warning,omitempty" jsonschema:"how the call differs from the original"`
+
+	Notices []base.Notice `json:"notices,omitempty" jsonschema:"the parts of warning, with their causes"`
 }
 
 // TrialOperation is an operation that a trial ran or blocked.

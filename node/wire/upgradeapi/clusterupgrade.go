@@ -90,6 +90,8 @@ type UpgradeMember struct {
 	Version  string `json:"version" jsonschema:"empty if it is unknown"`
 	Platform string `json:"platform" jsonschema:"such as linux/amd64; empty if it is unknown"`
 	Obstacle string `json:"obstacle,omitempty" jsonschema:"why the member cannot be upgraded remotely"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the obstacle"`
 }
 
 // BeginClusterUpgrade is the request to start a cluster upgrade.

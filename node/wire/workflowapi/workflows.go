@@ -75,6 +75,8 @@ type WorkflowRun struct {
 	Rule api.ContentRule `json:"-"` // at its start; only within a node
 
 	Cause *base.Cause `json:"cause,omitempty" jsonschema:"why it is paused: restored_run"`
+
+	Notices []base.Notice `json:"notices,omitempty" jsonschema:"the parts of warning, with their causes"`
 }
 
 // WorkflowRunDetail is a run with its content and history.
@@ -168,4 +170,6 @@ type WorkflowOutcome struct {
 	Code     string `json:"code,omitempty" jsonschema:"absent on success; otherwise not_found, conflict, invalid or unavailable"`
 	Detail   string `json:"detail,omitempty" jsonschema:"why it failed or changed nothing, or what remains to do"`
 	Warning  string `json:"warning,omitempty" jsonschema:"what the action repeats, skips or leaves as it is, one item per line; also with dry_run"`
+
+	Notices []base.Notice `json:"notices,omitempty" jsonschema:"the parts of warning, with their causes"`
 }

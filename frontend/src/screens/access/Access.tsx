@@ -12,6 +12,7 @@ import { CodeInput } from '../../shared/secondFactor/CodeInput'
 import { commandLine } from '../../shared/ui/command'
 import { copyText } from '../../shared/ui/copy'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { faultSentence } from '../../shared/ui/faults'
 import { notify } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed, Shown } from '../../shared/ui/states'
@@ -98,7 +99,7 @@ function Password({ cluster, account }: { cluster: Cluster; account: string }) {
     },
   })
   const faults = act.isError ? (problemOf(act.error).errors ?? []) : []
-  const fault = (pointer: string) => faults.find((one) => one.pointer === pointer)?.message
+  const fault = (pointer: string) => faults.filter((one) => one.pointer === pointer).map((one) => faultSentence(one))[0]
   const field = (name: keyof typeof value, label: string, autoComplete: string, error?: string) => (
     <PasswordInput label={label} autoComplete={autoComplete} value={value[name]} error={error} onChange={(event) => setValue({ ...value, [name]: event.currentTarget.value })} />
   )

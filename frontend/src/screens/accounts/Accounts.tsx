@@ -2,7 +2,7 @@
 import { Button, Checkbox, PasswordInput, Select, Switch, TextInput } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useMemo, useState } from 'react'
-import { faultAt, problemOf } from '../../api/http'
+import { problemOf } from '../../api/http'
 import * as api from '../../api/operations'
 import { useAccounts } from '../../api/queries'
 import { confirmed, may, roles } from '../../api/role'
@@ -13,9 +13,9 @@ import { factorState } from '../../shared/secondFactor/state'
 import { Confirm } from '../../shared/ui/Confirm'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
+import { faultAt } from '../../shared/ui/faults'
 import { notify, problemText } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
-import { readable } from '../../shared/ui/readable'
 import { Blank, Failed, Shown } from '../../shared/ui/states'
 import { StatusBadge, type Tone } from '../../shared/ui/Status'
 import { Tabs } from '../../shared/ui/Tabs'
@@ -128,7 +128,7 @@ function Edit({ cluster, account, onClose }: { cluster: Cluster; account: Accoun
       onClose()
     },
   })
-  const fault = (pointer: string) => readable(faultAt(act.error, pointer) ?? '')
+  const fault = (pointer: string) => faultAt(act.error, pointer) ?? ''
   const nameInUse = !account && act.isError && problemOf(act.error).status === 409
   return (
     <Dialog onClose={onClose} title={account ? t('account.editOne', { name: account.name }) : t('account.new')}>

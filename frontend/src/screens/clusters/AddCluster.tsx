@@ -9,6 +9,7 @@ import { isSetupLink } from '../../shared/router/link'
 import { go, href } from '../../shared/router/router'
 import { Explained } from '../../shared/ui/Cause'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
+import { faultSentence } from '../../shared/ui/faults'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed, Loading } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -103,7 +104,7 @@ function ByLink({ link, announced, onBack }: ByLinkProps) {
         <form style={{ display: 'grid', gap: 'var(--sb-3)', marginTop: 'var(--sb-4)' }} onSubmit={(event) => { event.preventDefault(); add.mutate(wanted) }}>
           <Certainty shown={parsed.shown} fingerprint={wanted.fingerprint} announced={announced} />
           {!sure && <Checkbox label={t('add.trust')} checked={trusted} onChange={(event) => setTrusted(event.currentTarget.checked)} />}
-          <ClusterFields value={wanted} onChange={setWanted} fault={(pointer) => faults.find((one) => one.pointer.startsWith(pointer))?.message} />
+          <ClusterFields value={wanted} onChange={setWanted} fault={(pointer) => faults.filter((one) => one.pointer.startsWith(pointer)).map((one) => faultSentence(one))[0]} />
           {add.isError && <Failed error={add.error} />}
           <div className="row">
             <Button type="submit" loading={add.isPending} disabled={!(sure || trusted)}>{t('add.go')}</Button>

@@ -8,6 +8,7 @@ import { isReadable } from '../../api/reachability'
 import type { Cluster, SaveCluster } from '../../api/types'
 import { go, href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
+import { faultSentence } from '../../shared/ui/faults'
 import { notify, notifyFailure } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed } from '../../shared/ui/states'
@@ -60,7 +61,7 @@ export function EditCluster({ cluster }: { cluster: Cluster }) {
       </PageHeader>
       <ChangedAuthority cluster={cluster} stored={stored} />
       <form style={{ display: 'grid', gap: 'var(--sb-3)' }} onSubmit={(event) => { event.preventDefault(); act.mutate(value) }}>
-        <ClusterFields value={value} onChange={setValue} fault={(pointer) => faults.find((one) => one.pointer.startsWith(pointer))?.message} />
+        <ClusterFields value={value} onChange={setValue} fault={(pointer) => faults.filter((one) => one.pointer.startsWith(pointer)).map((one) => faultSentence(one))[0]} />
         <div><div className="quiet small">{t('add.fingerprint')}</div><code>{fingerprint}</code></div>
         {act.isError && !removing && <Failed error={act.error} />}
         <div className="row"><Button type="submit" loading={act.isPending} disabled={same(tidied(value), stored)}>{t('action.save')}</Button></div>

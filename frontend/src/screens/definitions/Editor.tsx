@@ -13,8 +13,8 @@ import { Fields } from '../../shared/form/Fields'
 import { isType } from '../../shared/form/order'
 import { useActions } from '../../shared/router/actions'
 import { go, href } from '../../shared/router/router'
+import { faultSentence } from '../../shared/ui/faults'
 import { kindTitle } from '../../shared/ui/kinds'
-import { readable } from '../../shared/ui/readable'
 import { Loading } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
@@ -126,7 +126,7 @@ function NameField({ id, name, autoFocus, faults, onName }: { id: string; name: 
   return (
     <div className="field definition-name">
       <div className="label"><span><label htmlFor={id}>{t('column.name')}</label><span aria-hidden style={{ color: 'var(--sb-down)' }}> *</span></span></div>
-      <TextInput id={id} value={name} autoFocus={autoFocus} error={fault && readable(fault.message)} onChange={(event) => onName(event.currentTarget.value)} />
+      <TextInput id={id} value={name} autoFocus={autoFocus} error={fault && faultSentence(fault)} onChange={(event) => onName(event.currentTarget.value)} />
     </div>
   )
 }

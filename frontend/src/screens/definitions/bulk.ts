@@ -1,6 +1,6 @@
 // The same act on many definitions, one after the other, each with its own result.
-import { problemOf } from '../../api/http'
 import type { Definition } from '../../api/types'
+import { problemText } from '../../shared/ui/notice'
 import { t } from '../../text'
 import type { Done } from './undo'
 
@@ -28,7 +28,7 @@ export async function runBulk(rows: readonly Definition[], act: (row: Definition
         if (one) done.push(one)
         outcomes.push({ name: row.name, fault: '' })
       } catch (error) {
-        outcomes.push({ name: row.name, fault: problemOf(error).detail ?? t('error.title.refused') })
+        outcomes.push({ name: row.name, fault: problemText(error) })
       }
       if (outcomes.length % 10 === 0) tell({ outcomes: [...outcomes], done: [...done], running: true })
     }

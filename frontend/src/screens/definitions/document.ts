@@ -5,6 +5,7 @@ import { isObject, parsePointer, type Path, pointerOf } from '../../api/pointer'
 import type { Diagnostic } from '../../shared/code/CodeEditor'
 import { check, type Fault } from '../../shared/form/check'
 import { applies, boundTo, type Field } from '../../shared/form/model'
+import { faultSentence } from '../../shared/ui/faults'
 import { isBinding } from '../../shared/values/binding'
 import { diff } from '../../shared/values/diff'
 import { toYAML } from '../../shared/values/yaml'
@@ -114,7 +115,7 @@ export function faultsInYAML(text: string, faults: readonly Fault[], severity: D
     const [start, end] = rangeOf(doc, '/spec' + fault.pointer)
     const a = lines.linePos(start)
     const b = lines.linePos(Math.max(end, start + 1))
-    return { line: a.line, column: a.col, endLine: b.line, endColumn: b.col, message: fault.message, severity }
+    return { line: a.line, column: a.col, endLine: b.line, endColumn: b.col, message: faultSentence(fault), severity }
   })
 }
 

@@ -31,10 +31,10 @@ export async function save(cluster: Cluster, { kind, name, spec, version, reason
  * (/spec/url, /name), a dry run from the spec and names the document in the message.
  */
 export function specFaults(problem: Problem, fromPlan: boolean): Fault[] {
-  return (problem.errors ?? []).map(({ pointer, message }) => {
-    if (fromPlan) return { pointer, message: message.replace(/^draft\.json[^(:]*(\([^)]*\))?: /, '') }
-    if (pointer === '/spec') return { pointer: '', message }
-    return pointer.startsWith('/spec/') ? { pointer: pointer.slice(5), message } : { pointer: pointer === '/name' ? nameFault : pointer, message }
+  return (problem.errors ?? []).map(({ pointer, message, cause }) => {
+    if (fromPlan) return { pointer, cause, message: message.replace(/^draft\.json[^(:]*(\([^)]*\))?: /, '') }
+    if (pointer === '/spec') return { pointer: '', message, cause }
+    return pointer.startsWith('/spec/') ? { pointer: pointer.slice(5), message, cause } : { pointer: pointer === '/name' ? nameFault : pointer, message, cause }
   })
 }
 

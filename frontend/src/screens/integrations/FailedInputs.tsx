@@ -45,7 +45,7 @@ export function FailedInputs({ cluster, of, runs = [], target }: Props): ReactNo
         <div className="quiet small integration-nowrap">{time(one.at)}</div>
       </td>
       <td>
-        {target ? <FailureReason of={one} /> : <RunError error={one.error} rejection={one.rejection} />}
+        {target ? <FailureReason of={one} /> : <RunError error={one.error} rejection={one.rejection} diagnosis={one.diagnosis} keys={one.keys} />}
         {[...new Set(runOf(one, runs)?.invalid)].map((text) => <div key={text} className="small">{withLabels(text)}</div>)}
         {!awaitsDecision(one) && resendNotes(one, runs).map((note) => <div key={note} className="small warn-text">{note}</div>)}
       </td>

@@ -18,7 +18,7 @@ export function Runs({ cluster, runs }: { cluster: Cluster; runs: IntegrationRun
             <td className="integration-nowrap">{sees(cluster, 'support') ? <a href={traceAt(cluster.id, run.cid)}>{time(run.started)}</a> : time(run.started)}</td>
             <td>
               <div className="row wrap"><Mark state={run.state} /> {run.file} <span className="quiet small">{took(Date.parse(run.updated) - Date.parse(run.started))}</span></div>
-              {run.error && <div className="small"><RunError error={run.error} rejection={run.rejection} /></div>}
+              {run.error && <div className="small"><RunError error={run.error} rejection={run.rejection} diagnosis={run.diagnosis} keys={run.keys} /></div>}
               <RunNotes run={run} />
             </td>
             <CountCells of={run.counts} />

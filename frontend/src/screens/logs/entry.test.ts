@@ -17,7 +17,6 @@ it('starts the summary with the error, shortens hashes and omits the stack', () 
 
 it.each([
   ['outgoing_failed: erp: TCP failed: dial tcp 127.0.0.1:9', 'A call to a remote system failed.'],
-  ['internal: the service failed (TypeError: x)', 'The service’s code has an error.'],
   ['dial tcp 127.0.0.1:9', ''],
 ])('has the raw error %s only in the expanded entry', (error, summary) => {
   const entry = entryOf({ message: 'failed', fields: { error } })

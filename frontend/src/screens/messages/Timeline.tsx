@@ -2,7 +2,6 @@
 import type { Cluster, Span } from '../../api/types'
 import { failedSourceAt } from '../../shared/messages/fix'
 import { href } from '../../shared/router/router'
-import { phraseText } from '../../shared/ui/phrases'
 import { most, Rest } from '../../shared/ui/Rest'
 import { t, took } from '../../text'
 import { type Row, timelineOf } from './timeline'
@@ -45,7 +44,7 @@ function Line({ cluster, cid, row: { span, depth, left, width, after }, several 
 }
 
 /** The target and result of an outgoing call. */
-export const CallDetail = ({ span }: { span: Span }) => <>{span.target && <code>{span.target}</code>}{span.result && <span className="quiet"> → {phraseText(span.result) ?? span.result}</span>}</>
+export const CallDetail = ({ span }: { span: Span }) => <>{span.target && <code>{span.target}</code>}{span.result && <span className="quiet"> → {span.rows === undefined ? span.result : t('trace.rows', { n: span.rows })}</span>}</>
 
 /** Where more is told of what a span was about. */
 function addressOf(cluster: Cluster, { kind, name }: Span): string | undefined {

@@ -114,14 +114,15 @@ function Fault({ cluster, trace, message }: { cluster: Cluster; trace: Trace; me
   if (!message.error) return null
   const cause = causeOf(trace.spans, message.id)
   const at = cause?.place && cause.kind === 'service' ? { place: cause.place, service: cause.name, version: cause.version } : { place: message.place, service: message.service, version: message.version }
+  const partner = message.diagnosis?.params?.connection
   const awaitsResend = remedy === 'resend' && needsAction(message) && !message.run
   const fix = message.cause && offersFix(remedy, message) && fixAt(cluster, services?.find((one) => one.name === at.service), at.place, message.cause)
   return (
     <div className={'box ' + (message.outcome === 'failed' && !message.resolved ? 'bad' : '')} role="status">
-      {message.diagnosis
+      {partner
         ? <Failure cluster={cluster} cause={message.diagnosis} text={errorText(message.error)} />
         : <><strong className="message-fault">{failureText(message)}</strong>{awaitsResend && <div>{t('todo.help.failed_messages.resend')}</div>}<Original text={failureDetails(message)} /></>}
-      {!message.diagnosis && cause?.error && cause.error !== message.error && <div style={{ margin: 'var(--sb-1) 0 0' }}><span className="quiet">{t('trace.cause')}</span> {kindText(cause.kind)} {cause.name}: <FailureReason of={cause} /></div>}
+      {!partner && cause?.error && cause.error !== message.error && <div style={{ margin: 'var(--sb-1) 0 0' }}><span className="quiet">{t('trace.cause')}</span> {kindText(cause.kind)} {cause.name}: <FailureReason of={cause} /></div>}
       {at.place && at.service && !message.records && <div>{t('messages.place')}: <a className="mono" href={failedSourceAt(cluster.id, at.service, at.place, at.version, message.cid)}>{at.place}</a> <span className="quiet small">{at.service}</span></div>}
       {fix && <div><Button component="a" href={fix} variant={remedy === 'fix' ? 'filled' : 'default'} mt="sm" td="none" leftSection={<Wrench size={14} aria-hidden />}>{t('fix.open')}</Button></div>}
     </div>

@@ -5,6 +5,7 @@ import type { Trial } from '../../api/types'
 import { lineOf } from '../../shared/messages/fix'
 import { errorText } from '../../shared/messages/words'
 import type { Files } from '../../shared/packages/files'
+import { WarningsOf } from '../../shared/ui/Cause'
 import { Failed } from '../../shared/ui/states'
 import { StatusBadge, type Tone } from '../../shared/ui/Status'
 import { t, took } from '../../text'
@@ -33,7 +34,7 @@ export function TrialResult({ name, files, trial, texts, onGo }: Props) {
         : result.error && <div className="trial-error"><ErrorLine name={name} result={result} onGo={onGo} /> {errorText(result.error)}</div>}
       <BuildMessages list={result.messages} severity="error" onGo={onGo} />
       {live && result.operations.length > 0 && <div className="warn-text">{texts.effects}</div>}
-      {result.warning && <div className="warn-text">{result.warning}</div>}
+      <WarningsOf of={result} className="warn-text" />
       <Details result={result} />
     </div>
   )

@@ -10,7 +10,7 @@ import { href } from '../../shared/router/router'
 import { notify } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Failed, Shown } from '../../shared/ui/states'
-import { type Language, languages, setLanguage, t, useLanguage } from '../../text'
+import { type Language, languageNames, setLanguage, t, useLanguage } from '../../text'
 import { type Look, looks, useLook } from '../../theme/mode'
 import { Size } from './Size'
 import { VaultPart } from './Vault'
@@ -38,7 +38,7 @@ function Page() {
     <section aria-labelledby="page">
       <h2 id="page">{t('prefs.page')}</h2>
       <div style={{ display: 'grid', gap: 'var(--sb-3)', justifyItems: 'start' }}>
-        <Select label={t('prefs.language')} w={240} allowDeselect={false} value={language} data={(Object.keys(languages) as Language[]).map((one) => ({ value: one, label: String(languages[one]['language.name']) }))} onChange={(next) => { if (next) setLanguage(next as Language) }} />
+        <Select label={t('prefs.language')} w={240} allowDeselect={false} value={language} data={(Object.keys(languageNames) as Language[]).map((one) => ({ value: one, label: languageNames[one] }))} onChange={(next) => { if (next) setLanguage(next as Language) }} />
         <div>
           <Input.Label id="look" labelElement="div" size="xs" display="block">{t('prefs.look')}</Input.Label>
           <SegmentedControl aria-labelledby="look" value={look} data={looks.map((one) => ({ value: one, label: t(`look.${one}`) }))} onChange={(next) => setLook(next as Look)} />

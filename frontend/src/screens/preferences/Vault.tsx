@@ -7,6 +7,7 @@ import { call, problemOf } from '../../api/http'
 import type { SetVault, Vault, VaultKind } from '../../api/types'
 import { Summarized } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
+import { faultSentence } from '../../shared/ui/faults'
 import { notify } from '../../shared/ui/notice'
 import { Failed, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
@@ -75,7 +76,7 @@ function Move({ now, onMoved }: { now: Vault; onMoved: (next: Vault) => void }) 
     },
   })
   const faults = move.isError ? (problemOf(move.error).errors ?? []) : []
-  const fault = (pointer: string) => faults.find((one) => one.pointer === pointer)?.message
+  const fault = (pointer: string) => faults.filter((one) => one.pointer === pointer).map((one) => faultSentence(one))[0]
   const field = (name: keyof typeof typed, label: string, complete: string, error?: string | false) => (
     <PasswordInput label={label} w={280} autoComplete={complete} value={typed[name]} error={error} onChange={(event) => setTyped({ ...typed, [name]: event.currentTarget.value })} />
   )

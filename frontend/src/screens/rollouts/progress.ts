@@ -2,7 +2,8 @@
 import { problemOf } from '../../api/http'
 import type { Rollout, RolloutTarget } from '../../api/types'
 import { causeText } from '../../shared/ui/Cause'
-import { pointerLabel, readable } from '../../shared/ui/readable'
+import { faultSentence } from '../../shared/ui/faults'
+import { pointerLabel } from '../../shared/ui/readable'
 import { t } from '../../text'
 
 /** Fields to replace; undefined removes one. */
@@ -46,7 +47,7 @@ export function messageOf(error: unknown): string {
   const { code, detail, diagnosis, title, errors = [], messages = [] } = problemOf(error)
   if (isUnreachable(error)) return [t('rollout.unreachable'), causeText(diagnosis)].filter(Boolean).join(' ')
   if (code === 'unsupported_release') return causeText(diagnosis) ?? title
-  return [detail ?? title, ...errors.slice(0, 5).map((one) => [pointerLabel(one.pointer), readable(one.message)].filter(Boolean).join(': ')), ...messages.slice(0, 5).map((one) => `${one.file}:${one.line}: ${one.text}`)].join('; ')
+  return [causeText(diagnosis) ?? detail ?? title, ...errors.slice(0, 5).map((one) => [pointerLabel(one.pointer), faultSentence(one)].filter(Boolean).join(': ')), ...messages.slice(0, 5).map((one) => `${one.file}:${one.line}: ${one.text}`)].join('; ')
 }
 
 /** Appends a network error as a further line, which the page shows under Details. */

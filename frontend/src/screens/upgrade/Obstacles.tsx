@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react'
 import type { UpgradeMember } from '../../api/types'
-import { ServerText } from '../../shared/ui/Cause'
+import { Explained } from '../../shared/ui/Cause'
 
 /** Why members cannot be upgraded remotely. Each reason appears once, with the members that it applies to. */
 export function Obstacles({ members }: { members: readonly UpgradeMember[] }): ReactNode {
@@ -8,7 +8,7 @@ export function Obstacles({ members }: { members: readonly UpgradeMember[] }): R
   return [...obstacles].map((obstacle) => (
     <div key={obstacle} className="box warn">
       <strong>{members.filter((member) => member.obstacle === obstacle).map((member) => member.name).sort().join(', ')}</strong>
-      <div><ServerText text={obstacle} /></div>
+      <div><Explained cause={members.find((member) => member.obstacle === obstacle)?.cause} text={obstacle} /></div>
     </div>
   ))
 }

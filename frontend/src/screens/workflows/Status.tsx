@@ -3,7 +3,7 @@ import { Button } from '@mantine/core'
 import type { Cluster, WorkflowEvent, WorkflowRunDetail } from '../../api/types'
 import { runAt, traceAt } from '../../shared/router/behind'
 import { href } from '../../shared/router/router'
-import { Original, ServerText } from '../../shared/ui/Cause'
+import { Explained, Original, ServerText } from '../../shared/ui/Cause'
 import { copyText } from '../../shared/ui/copy'
 import { At, In } from '../../shared/ui/time'
 import { decisionOf, isApproval, lookOf } from '../../shared/workflows/responses'
@@ -25,7 +25,7 @@ export function Status(props: Props) {
   return (
     <div className="run-status">
       {overdue && <div className="box warn" role="status"><strong>{stateLabel('overdue')}</strong><p>{t('workflows.overdue.help')}</p><Act {...props} preset={{ verb: 'retry' }} /></div>}
-      {warning && <div className="box warn" role="status"><ServerText text={warning} /></div>}
+      {warning && <div className="box warn" role="status"><Explained cause={props.run.notices?.[0]?.cause} text={warning} /></div>}
       {error && <div className="box"><strong>{undoing ? t('workflows.undoing') : stateLabel(state)}</strong><div className="remedy"><RunError of={error} /></div></div>}
       {reason === 'closed' && <div className="box"><strong>{reasonLabel(reason)}</strong><p>{t('workflows.closed.help')}</p></div>}
       {movedTo && <div className="box"><strong>{reasonLabel('moved')}</strong><p><a href={runAt(props.cluster.id, movedTo, id)}>{t('workflows.movedTo', { name: movedTo })}</a></p></div>}

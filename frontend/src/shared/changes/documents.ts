@@ -2,7 +2,7 @@
 import { isCollection, isSeq, LineCounter, type Node, parseAllDocuments } from 'yaml'
 import type { OpenedFile } from '../../api/files'
 import { parsePointer } from '../../api/pointer'
-import type { Problem } from '../../api/types'
+import type { Cause, Problem } from '../../api/types'
 import { t } from '../../text'
 
 export interface Held {
@@ -20,6 +20,7 @@ export interface Place {
   line?: number
   column?: number
   message: string
+  cause?: Cause
 }
 
 /** Whether a file can hold definitions. */
@@ -62,7 +63,7 @@ export function places(problem: Problem, held: readonly Held[]): Place[] {
   return faults.map((fault) => {
     const text = fault.message.replace(/^read /, '')
     const file = longest.find((one) => text.startsWith(one.path))
-    if (!file) return { pointer: fault.pointer, message: fault.message }
+    if (!file) return fault
     const found = /^(?:, document (\d+))?(?: \(([^)]*)\))?: ([\s\S]*)$/.exec(text.slice(file.path.length))
     if (!found) return { path: file.path, pointer: '', message: fault.message }
     const [, number, key, words = ''] = found
@@ -70,7 +71,7 @@ export function places(problem: Problem, held: readonly Held[]): Place[] {
     const said = /^line (\d+), column (\d+): ([\s\S]*)$/.exec(words)
     const pointer = fault.pointer.startsWith('/documents/') ? '' : fault.pointer
     const at = said ? { line: Number(said[1]), column: Number(said[2]) } : document === undefined ? undefined : lineOf(file.text, document, pointer)
-    return { path: file.path, pointer, message: said?.[3] ?? words, ...(document !== undefined && { document }), ...(key && { key }), ...at }
+    return { path: file.path, pointer, message: said?.[3] ?? words, ...(fault.cause && { cause: fault.cause }), ...(document !== undefined && { document }), ...(key && { key }), ...at }
   })
 }
 

@@ -5,6 +5,7 @@ import type { Cluster, FiguresRange } from '../../api/types'
 import { number, t } from '../../text'
 import type { Range } from '../list/range'
 import { type MessageFilter, messagesAt } from '../router/behind'
+import { causeText, noticesOf } from '../ui/Cause'
 import { Shown } from '../ui/states'
 import { latencyText, rateUnit } from './format'
 import type { Period, Series } from './model'
@@ -51,7 +52,7 @@ function Charts({ cluster, scope, name, range, onRange, height, data }: Props & 
         <TimeChart {...common} title={t('chart.latency')} series={latency} format={latencyText} linkOf={messages()} empty={idle} summary={!idle && `p99 ${latencyText(all.p99_ms)}`} />
       </div>
       <div className="chart-key"><span data-major>{t('chart.marker.deployment')}</span><span>{t('chart.marker.other')}</span></div>
-      {data.warning && <p className="chart-warning" role="status">{t('chart.warning', { warning: data.warning })}</p>}
+      {data.warning && <p className="chart-warning" role="status">{noticesOf(data).map(({ text, cause }) => causeText(cause) ?? t('chart.warning', { warning: text })).join(' ')}</p>}
     </>
   )
 }

@@ -4,8 +4,6 @@ import { Fragment, type ReactNode, useState } from 'react'
 import { shown, writeJSON } from '../../api/json'
 import { getAt, type Path, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
-import { ServerText } from '../ui/Cause'
-import { readable } from '../ui/readable'
 import { same } from '../values/diff'
 import { BindButton, Bound } from './Binding'
 import { inputId, useForm } from './context'
@@ -75,7 +73,7 @@ function Group(group: Placed) {
     <>
       {field.help && <p className="fields-about quiet small" lang={field.helpLanguage ?? 'en'}>{withTitles(field.help, [field.fields ?? [], ...scope])}</p>}
       <Unused {...group} />
-      <Faults at={at} label={field.title} scope={[field.fields ?? [], ...scope]} />
+      <Faults at={at} scope={[field.fields ?? [], ...scope]} />
       <Section all={inner} folds={!isAdvanced(group)} />
     </>
   )
@@ -97,7 +95,7 @@ function OneOf({ title, options }: { title: string; options: readonly Placed[] }
   return (
     <div className="field fields-choice">
       <SegmentedControl aria-label={title} readOnly={readOnly} value={current} onChange={pick} data={options.map(({ field }) => ({ value: field.name, label: field.title }))} />
-      {options.map((one) => (one.field.name === current || set.includes(one) ? <One key={one.field.name} {...one} /> : <Faults key={one.field.name} at={one.at} label={title} scope={one.scope} />))}
+      {options.map((one) => (one.field.name === current || set.includes(one) ? <One key={one.field.name} {...one} /> : <Faults key={one.field.name} at={one.at} scope={one.scope} />))}
     </div>
   )
 }
@@ -137,7 +135,7 @@ export function One(placed: Placed) {
         {field.type !== 'map' && <BindButton field={field} at={at} id={id} />}
       </div>
       {inputs?.[pointerOf(at)]?.(input) ?? input}
-      <Faults at={at} label={field.title} scope={placed.scope} />
+      <Faults at={at} scope={placed.scope} />
       <Unused {...placed} />
       {help && <Help id={id + '-help'} text={help} language={field.helpLanguage ?? 'en'} />}
     </div>
@@ -158,15 +156,14 @@ export function Value({ field, at, id }: { field: Field; at: Path; id: string })
   }
 }
 
-export function Faults({ at, label, scope = [] }: { at: Path; label?: string | undefined; scope?: readonly (readonly Field[])[] }) {
+export function Faults({ at, scope = [] }: { at: Path; scope?: readonly (readonly Field[])[] }) {
   const form = useForm()
   const { faults, warnings } = form
-  const messages = faults.get(pointerOf(at)) ?? []
-  const reword = (message: string) => withTitles(readable(message), scope)
+  const found = faults.get(pointerOf(at)) ?? []
   return (
     <>
-      {messages.length > 0 && <div className="fault" role="alert" id={`${inputId(form, at)}-fault`}>{messages.map((message) => <div key={message}><FaultMessage message={message} scope={scope} label={label} /></div>)}</div>}
-      {warnings?.get(pointerOf(at))?.map((message) => <div key={message} className="field-warning warn-text small" role="status"><ServerText text={message} reword={reword} /></div>)}
+      {found.length > 0 && <div className="fault" role="alert" id={`${inputId(form, at)}-fault`}>{found.map((one) => <div key={one.message}><FaultMessage of={one} scope={scope} /></div>)}</div>}
+      {warnings?.get(pointerOf(at))?.map((one) => <div key={one.message} className="field-warning warn-text small" role="status"><FaultMessage of={one} scope={scope} /></div>)}
     </>
   )
 }

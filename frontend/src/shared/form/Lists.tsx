@@ -56,7 +56,7 @@ export function ListInput({ field, at }: { field: Field; at: Path }) {
               </>
             )}
           </div>
-          <Faults at={[...at, i]} label={field.title} />
+          <Faults at={[...at, i]} />
         </div>
       ))}
       {!readOnly && <div><Button variant="default" onClick={(event) => addFocused(event.currentTarget, () => change(at, [...items, fresh(item)]))}>{t('form.add')}</Button></div>}
@@ -113,7 +113,7 @@ export function MapInput({ field, at }: { field: Field; at: Path }) {
             <Entry field={field} at={at} name={key} value={text} />
             {!readOnly && <Button variant="subtle" px="sm" color="red" aria-label={t('form.removeKey', { key })} onClick={() => change([...at, key], undefined)}>✕</Button>}
           </div>
-          <Faults at={[...at, key]} label={field.title} />
+          <Faults at={[...at, key]} />
         </div>
       ))}
       {!readOnly && (

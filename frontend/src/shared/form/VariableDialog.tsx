@@ -100,11 +100,11 @@ function Create({ all, ...props }: Props & { all: ReadonlyMap<string, unknown> }
     setSubmitted(true)
     if (!taken && !create.isPending && name.trim() !== '' && check([field], spec, t).length === 0) gate.confirm(create.mutate)
   }
-  const faults = new Map(found.map((one) => [one.pointer, [one.message]]))
+  const faults = new Map(found.map((one) => [one.pointer, [one]]))
   return (
     <form className="variable-choice" onSubmit={submit}>
       <TextInput label={t('column.name')} value={name} data-autofocus error={taken ? t('variables.taken') : submitted && name.trim() === '' && t('check.required')} onChange={(event) => setName(event.currentTarget.value)} />
-      <FormParts value={{ spec, stored: spec, faults, warnings: new Map([['/value', gate.warnings]]), readOnly: false, names: () => undefined, change: (path, next) => setSpec((now: unknown) => setAt(now, path, next)) }}>
+      <FormParts value={{ spec, stored: spec, faults, warnings: new Map([['/value', gate.warnings.map((message) => ({ message }))]]), readOnly: false, names: () => undefined, change: (path, next) => setSpec((now: unknown) => setAt(now, path, next)) }}>
         <div className="field">
           <label className="label" htmlFor="f/value">{t('variables.value')}</label>
           <Value field={field} at={['value']} id="f/value" />

@@ -2,11 +2,11 @@
 // its faults come to the same places.
 import { shown } from '../../api/json'
 import { isObject, type Path, pointerOf } from '../../api/pointer'
+import type { Stated } from '../ui/faults'
 import { applies, boundTo, type Field } from './model'
 
-export interface Fault {
+export interface Fault extends Stated {
   pointer: string
-  message: string
 }
 
 type Say = (key: 'check.required' | 'check.pattern' | 'check.min' | 'check.max' | 'check.integer', args?: Record<string, string | number>) => string
@@ -53,7 +53,7 @@ function exampleFor(field: Field): string {
 
 /** Where each fault is shown. */
 interface PlacedFaults {
-  at: Map<string, string[]>
+  at: Map<string, Fault[]>
   /** Those that no shown field has: of the whole, or of a field that does not apply. */
   rest: Fault[]
 }
@@ -63,13 +63,13 @@ interface PlacedFaults {
  * fault at /tls/nowhere is said at tls, and none is lost.
  */
 export function place(faults: readonly Fault[], shown: ReadonlySet<string>): PlacedFaults {
-  const at = new Map<string, string[]>()
+  const at = new Map<string, Fault[]>()
   const rest: Fault[] = []
   for (const fault of faults) {
     let pointer = fault.pointer
     while (pointer !== '' && !shown.has(pointer)) pointer = pointer.slice(0, pointer.lastIndexOf('/'))
     if (pointer === '') rest.push(fault)
-    else at.set(pointer, [...(at.get(pointer) ?? []), fault.message])
+    else at.set(pointer, [...(at.get(pointer) ?? []), fault])
   }
   return { at, rest }
 }

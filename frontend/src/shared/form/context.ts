@@ -1,15 +1,16 @@
 import { type ComponentType, createContext, type ReactNode, useContext } from 'react'
 import { type Path, pointerOf } from '../../api/pointer'
 import type { Cluster } from '../../api/types'
+import type { Stated } from '../ui/faults'
 import type { Placed } from './layout'
 
 /** What every field of a form shares. */
 export interface FormContext {
   spec: unknown
   stored: unknown
-  faults: ReadonlyMap<string, string[]>
+  faults: ReadonlyMap<string, Stated[]>
   /** The warnings of the last review, by pointer. */
-  warnings?: ReadonlyMap<string, string[]>
+  warnings?: ReadonlyMap<string, Stated[]>
   readOnly: boolean
   /** Lower-case text that limits the form to the matching fields. */
   search?: string

@@ -36,8 +36,7 @@ it('the error of a service and an unknown condition show the text', () => {
 })
 
 it.each([
-  ['unresolved', 'the service failed: TypeError: x', /^The service’s code has an error\. Correct/],
-  ['job_failed', 'TypeError: x', /^The service’s code has an error\. Correct/],
+  ['unresolved', 'the service failed: TypeError: x', /^Correct/],
   ['error_rate', 'read tcp: reset', /^Open the failed messages/],
 ])('%s has the error %s only under Details', (condition, detail, shown) => {
   expect(explanationOf({ ...finding, condition, detail })).toMatch(shown)

@@ -1,7 +1,7 @@
 // Translates findings and alerts. The server's messages are English.
 import { type Cause, CauseCode, type Finding } from '../../api/types'
 import { optionalText, t } from '../../text'
-import { errorSummary, errorText } from '../ui/callError'
+import { errorText } from '../ui/callError'
 import { causeText } from '../ui/Cause'
 
 export type Subject = Pick<Finding, 'condition' | 'kind' | 'name' | 'message' | 'value' | 'detail' | 'planned' | 'cause' | 'caused_by'>
@@ -44,17 +44,8 @@ export function causeOf({ condition, name, message, detail = '' }: Subject): str
 /** The conditions whose detail is shown unless it has a code: a service's own error, or the affected names and periods. */
 const quoted: readonly string[] = ['job_failed', 'connection_missing', 'readings_lost', 'readings_degraded']
 
-/** The conditions whose detail is the error of any call. It has no code, so it is shown only if it can be translated. */
-const sampled: readonly string[] = ['error_rate', 'unresolved']
-
 /** The part of the explanation that comes from the finding's detail. */
-function detailOf(subject: Subject): string {
-  const { condition, caused_by: causedBy } = subject
-  if (causedBy) return ''
-  const error = causeOf(subject)
-  if (sampled.includes(condition)) return errorSummary(error) ?? ''
-  return quoted.includes(condition) ? errorSummary(error) ?? errorText(error) : ''
-}
+const detailOf = (subject: Subject): string => (!subject.caused_by && quoted.includes(subject.condition) ? errorText(causeOf(subject)) : '')
 
 /** Whether a renewal has a general cause, whose text does not say that it concerns the CA. */
 export const failedAtCA = (cause: Cause | undefined): boolean => cause !== undefined && !cause.code.startsWith('acme_')

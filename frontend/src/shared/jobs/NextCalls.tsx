@@ -1,6 +1,7 @@
 // Calls of a job: by the clocks of its zone, and by the reader's own where these differ.
 import type { Planned } from '../../api/types'
 import { t } from '../../text'
+import { WarningsOf } from '../ui/Cause'
 import { In } from '../ui/time'
 import './jobs.css'
 import { moment, yours } from './when'
@@ -9,10 +10,9 @@ import { knowsZone, offsetAt, ownZone } from './zones'
 export function NextCalls({ calls, zone, past = false }: { calls: readonly Planned[]; zone: string; past?: boolean }) {
   const known = knowsZone(zone)
   const other = !known || calls.some((call) => offsetAt(zone, Date.parse(call.planned)) !== offsetAt(ownZone(), Date.parse(call.planned)))
-  const warning = calls[0]?.warning
   return (
     <>
-      {warning && <p className="warn-text">{warning}</p>}
+      <WarningsOf of={calls[0]} className="warn-text" />
       <ol className="next-calls" aria-label={past ? t('jobs.tab.runs') : t('jobs.next')}>
         {calls.map((call) => (
           <li key={call.planned + call.local} data-note={call.note ? true : undefined}>

@@ -38,7 +38,7 @@ export function ScheduleField({ options }: { options: readonly Placed[] }): Reac
           ? custom === undefined && common && choiceText(common)
           : <CommonSchedule id={id} spec={rule} cronOnly={!('interval' in rule)} custom={{ options: choices, chosen: custom, onChoose }} onRule={onRule} />}
       </div>
-      {options.map((one) => (isShown(one) ? <One key={one.field.name} {...one} /> : <Faults key={one.field.name} at={one.at} label={one.field.oneOf} scope={one.scope} />))}
+      {options.map((one) => (isShown(one) ? <One key={one.field.name} {...one} /> : <Faults key={one.field.name} at={one.at} scope={one.scope} />))}
     </div>
   )
 }

@@ -26,7 +26,7 @@ async function open(start: Record<string, unknown>, answer: JobPreview | List<Pl
   const Form = () => {
     const [spec, setSpec] = useState<unknown>(start)
     seen.spec = spec
-    const parts = { spec, stored: {}, faults: new Map<string, string[]>(), readOnly, names: () => [], change: (path: readonly (string | number)[], value: unknown) => setSpec((now: unknown) => setAt(now, path, value)) }
+    const parts = { spec, stored: {}, faults: new Map(), readOnly, names: () => [], change: (path: readonly (string | number)[], value: unknown) => setSpec((now: unknown) => setAt(now, path, value)) }
     const [tell] = useState(() => (faults: Fault[]) => { seen.faults = faults })
     return <FormParts value={parts}><When cluster={{ id: 'bench' } as Cluster} name="a" onFaults={tell} /></FormParts>
   }

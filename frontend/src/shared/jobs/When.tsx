@@ -8,6 +8,7 @@ import type { Fault } from '../form/check'
 import { useForm } from '../form/context'
 import { useVariables } from '../form/variables'
 import { href } from '../router/router'
+import { WarningsOf } from '../ui/Cause'
 import { Failed, Shown } from '../ui/states'
 import { useSettled } from '../ui/useSettled'
 import { isBinding } from '../values/binding'
@@ -90,7 +91,7 @@ function Preview({ cluster, spec, zone, count, onFaults }: { cluster: Cluster; s
   if (!data) return <p className="quiet" role="status">{t('state.loading')}</p>
   return (
     <div aria-live="polite" style={{ opacity: preview.isPlaceholderData ? 0.6 : 1 }}>
-      {data.next.length === 0 && data.warnings?.map((warning) => <p key={warning} className="warn-text">{warning}</p>)}
+      {data.next.length === 0 && <WarningsOf of={data} className="warn-text" />}
       {faults.length > 0
         ? <p className="bad-text">{t('jobs.rule.faulty')}</p>
         : data.next.length === 0
@@ -103,4 +104,4 @@ function Preview({ cluster, spec, zone, count, onFaults }: { cluster: Cluster; s
 /** What the times depend on. The service may still be missing: that is said when the job is saved. */
 const askedOf = (spec: Record<string, unknown>) => ({ service: 'signalbox.echo', ...Object.fromEntries(timing.flatMap((name) => (spec[name] === undefined ? [] : [[name, spec[name]]]))) })
 
-const faultsOf = (data: JobPreview | undefined): Fault[] => (data?.faults ?? []).map(({ pointer, message }) => ({ pointer, message }))
+const faultsOf = (data: JobPreview | undefined): Fault[] => (data?.faults ?? []).map(({ pointer, message, cause }) => ({ pointer, message, cause }))

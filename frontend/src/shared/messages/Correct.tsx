@@ -3,7 +3,7 @@ import { Textarea } from '@mantine/core'
 import { useMutation, useQuery, useQueryClient } from '@tanstack/react-query'
 import { useMemo, useState } from 'react'
 import type { Cluster, Resend } from '../../api/types'
-import { ServerText, Summarized } from '../ui/Cause'
+import { Explained, Summarized, type Warned, WarningsOf } from '../ui/Cause'
 import { failureText } from './cause'
 import { Delivered } from './Delivered'
 import { HeldBack } from './Held'
@@ -16,7 +16,6 @@ import { go } from '../router/router'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
 import { notify } from '../ui/notice'
-import { phraseText } from '../ui/phrases'
 import { Failed, Shown } from '../ui/states'
 import { number, t } from '../../text'
 import { fromEditor, maxCorrection, toEditor } from './correction'
@@ -62,8 +61,8 @@ export function CorrectDialog({ cluster, id, stay = false, notes = [], onClose }
       {plan.data?.[0] && <Delivered of={plan.data[0]} />}
       <Shown of={plan}>
         {([message]) => message?.editable
-          ? <Editor format={hl7 ? t('correct.hl7') : message.editable.type} warning={message.delivered ? undefined : message.warning} text={draft ?? unedited} error={error} onChange={setDraft} />
-          : <div className="box warn" role="alert"><strong>{t('correct.impossible')}</strong> <ServerText text={message?.error} /></div>}
+          ? <Editor format={hl7 ? t('correct.hl7') : message.editable.type} warned={message.delivered ? undefined : message} text={draft ?? unedited} error={error} onChange={setDraft} />
+          : <div className="box warn" role="alert"><strong>{t('correct.impossible')}</strong> <Explained cause={message?.diagnosis} text={message?.error} /></div>}
       </Shown>
       {send.error && <Failed error={send.error} />}
       <HeldBack items={send.data} onSend={() => send.mutate({ ...send.variables, overwrite_newer: true })} />
@@ -74,17 +73,17 @@ export function CorrectDialog({ cluster, id, stay = false, notes = [], onClose }
 
 interface EditorProps {
   format: string | undefined
-  warning: string | undefined
+  warned: Warned | undefined
   text: string
   error: string | false
   onChange: (draft: string) => void
 }
 
-function Editor({ format, warning, text, error, onChange }: EditorProps) {
+function Editor({ format, warned, text, error, onChange }: EditorProps) {
   return (
     <>
       <p>{t('correct.help')}</p>
-      {warning && <p className="warn-text">{phraseText(warning) ?? warning}</p>}
+      <WarningsOf of={warned} className="warn-text" />
       <Textarea
         label={t('correct.input')} description={format} autosize minRows={10} maxRows={18} mb="sm" spellCheck={false} classNames={{ input: 'mono' }}
         value={text} error={error} onChange={(event) => onChange(event.currentTarget.value)}

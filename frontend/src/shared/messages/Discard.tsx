@@ -3,7 +3,7 @@ import { Button, Progress } from '@mantine/core'
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { useState } from 'react'
 import type { Cluster, Discarded } from '../../api/types'
-import { ServerText } from '../ui/Cause'
+import { Explained } from '../ui/Cause'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
 import { Dialog } from '../ui/Dialog'
@@ -46,7 +46,7 @@ export function Discard({ cluster, onClose, ...of }: { cluster: Cluster; onClose
       <Dialog onClose={onClose} title={t('discard.title')} size="xl">
         <p role="status"><strong>{t('discard.done', { done: act.data?.filter((one) => one.outcome === 'discarded').length ?? 0, n: act.data?.length ?? 0 })}</strong></p>
         <div className="resent">
-          <table className="plain"><tbody>{problems.slice(0, most).map((one) => <tr key={one.id}><td><code>{one.id}</code></td><td><ServerText text={one.error ?? one.warning} /></td></tr>)}</tbody></table>
+          <table className="plain"><tbody>{problems.slice(0, most).map((one) => <tr key={one.id}><td><code>{one.id}</code></td><td><Explained cause={one.notices?.[0]?.cause} text={one.error ?? one.warning} /></td></tr>)}</tbody></table>
           <Rest all={problems.length} />
         </div>
         <div className="row end"><Button onClick={onClose}>{t('action.close')}</Button></div>

@@ -2,7 +2,7 @@ import { Button, Progress } from '@mantine/core'
 import type { Cluster, Message, Resent } from '../../api/types'
 import { t, time } from '../../text'
 import { traceAt } from '../router/behind'
-import { ServerText, Summarized } from '../ui/Cause'
+import { Summarized, WarningsOf } from '../ui/Cause'
 import { Dialog } from '../ui/Dialog'
 import { most, Rest } from '../ui/Rest'
 import { Failed } from '../ui/states'
@@ -78,7 +78,7 @@ export function ResentItems({ cluster, items, planned = false }: { cluster: Clus
               <td>
                 {planned && one.outcome === 'waiting' ? <div className="quiet">{message && <FailureReason of={message} />}</div> : <Result of={one} />}
                 <Delivered of={one} />
-                {one.warning && !one.delivered && <div className="warn-text"><ServerText text={one.warning} /></div>}
+                {!one.delivered && <WarningsOf of={one} className="warn-text" />}
               </td>
               {!planned && <td className="resent-trace">{one.cid && <a href={traceAt(cluster.id, one.cid)} title={one.cid}>{t('resend.trace')}</a>}</td>}
             </tr>

@@ -21,13 +21,18 @@ test.each([
 })
 
 test.each([
-  ['outgoing_down', 'erp: the circuit breaker is open after repeated failures of the remote system', 'Connection erp was unavailable.'],
-  ['outgoing_failed', 'erp: dial tcp', 'A call to a remote system failed.'],
-  ['internal', 'the service failed: TypeError: x', 'The service’s code has an error.'],
-  [undefined, 'KeyError: 7', 'The service’s code has an error.'],
-])('the failure %s, %s, is explained, and its text is under Details', (code, error, shown) => {
-  expect(failureText({ code, error })).toBe(shown)
-  expect(failureDetails({ code, error })).toContain(error)
+  ['outgoing_down', 'erp: the circuit breaker is open', { code: 'breaker_open', params: { connection: 'erp' } }, 'erp: The connection was unavailable after repeated failures.'],
+  ['outgoing_failed', 'erp: dial tcp', undefined, 'A call to a remote system failed.'],
+  ['internal', 'the service failed: TypeError: x', { code: 'exception' }, 'The service’s code has an error.'],
+])('the failure %s, %s, is explained, and its text is under Details', (code, error, diagnosis, shown) => {
+  expect(failureText({ code, error, diagnosis })).toBe(shown)
+  expect(failureDetails({ code, error, diagnosis })).toContain(error)
+})
+
+test('a rejected record has its business key, unless the message has several', () => {
+  const rejection = { line: 5, reason: 'erp: the API returned 422' }
+  const keys = [{ name: 'order', value: 'Q1' }, { name: 'sku', value: 'A' }, { name: 'sku', value: 'B' }]
+  expect(failureText({ rejection, keys })).toBe('Record 5: erp: the API returned 422 (order Q1)')
 })
 
 test('the text of a service’s author is shown as it is', () => {

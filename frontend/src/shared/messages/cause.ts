@@ -2,8 +2,8 @@
 import { Code, type Message, Text } from '../../api/types'
 import { type Key, optionalText, t } from '../../text'
 import { rejectionText } from '../integrations/reason'
-import { causeText } from '../ui/Cause'
-import { errorSummary, errorText } from '../ui/callError'
+import { partnerText } from '../ui/Cause'
+import { errorText } from '../ui/callError'
 
 export { errorText }
 
@@ -31,13 +31,13 @@ function runText({ code = '', error = '' }: Pick<Message, 'code' | 'error'>): st
 }
 
 /** What is known about a failure. An attempt, a resend's result and a finding have no code. */
-export type Failing = { [Field in 'code' | 'diagnosis' | 'error' | 'rejection']?: Message[Field] | undefined }
+export type Failing = { [Field in 'code' | 'diagnosis' | 'error' | 'keys' | 'rejection']?: Message[Field] | undefined }
 
 /** Why a call failed, in the user's language. It is undefined for a text that a service's author wrote. */
-export function failureSummary({ code = '', diagnosis, error = '', rejection }: Failing): string | undefined {
-  const diagnosed = causeText(diagnosis)
-  if (diagnosed !== undefined) return [diagnosis?.params?.connection, diagnosed].filter(Boolean).join(': ')
-  return runText({ code, error }) ?? (rejection && rejectionText(rejection)) ?? errorSummary(error, code)
+export function failureSummary({ code = '', diagnosis, error = '', rejection, keys }: Failing): string | undefined {
+  const isUnexplained = errorText(error) === Text.ServiceFailed
+  const general = isUnexplained ? t('cause.exception') : optionalText(`failures.code.${code}`)
+  return partnerText(diagnosis) ?? runText({ code, error }) ?? (rejection && rejectionText(rejection, keys)) ?? general
 }
 
 /** Why a message failed, in one line. */

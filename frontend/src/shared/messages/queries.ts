@@ -1,8 +1,8 @@
 import { useQuery } from '@tanstack/react-query'
-import { faultAt } from '../../api/http'
 import * as api from '../../api/operations'
 import type { Cluster, Discard, FailureGroupQuery, Resend, ResentMessages } from '../../api/types'
 import { href } from '../router/router'
+import { faultAt } from '../ui/faults'
 
 /** Everything that is known about a correlation ID. An empty trace is polled more often, because the call may still be running. */
 export const useTrace = (cluster: Cluster, cid: string, enabled = true) =>

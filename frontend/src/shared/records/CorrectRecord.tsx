@@ -8,10 +8,10 @@ import type { Cluster, IntegrationRejectedRecord } from '../../api/types'
 import { HeldBack } from '../messages/Held'
 import { resend } from '../messages/queries'
 import { newKey } from '../messages/sendAll'
+import { noticesOf, WarningsOf } from '../ui/Cause'
 import { Confirm } from '../ui/Confirm'
 import { CopyCommand } from '../ui/CopyCommand'
 import { notify } from '../ui/notice'
-import { phraseText } from '../ui/phrases'
 import { most, Rest } from '../ui/Rest'
 import { Failed, Shown } from '../ui/states'
 import { t } from '../../text'
@@ -32,13 +32,13 @@ const withChoices = (record: unknown, choices: Edits): unknown => (isObject(reco
 async function load(cluster: Cluster, of: IntegrationRejectedRecord, signal: AbortSignal) {
   const [message] = (await resend(cluster, { ids: [of.id], dry_run: true, edit: true }, signal)).items
   const record = message?.editable?.text === undefined ? undefined : readJSON(message.editable.text)
-  return { record, wasResent: (message?.message?.attempt ?? 1) > 1, service: message?.service, warning: message?.warning, error: message?.error }
+  return { record, wasResent: (message?.message?.attempt ?? 1) > 1, service: message?.service, notices: noticesOf(message), error: message?.error }
 }
 
 export function CorrectRecord({ cluster, of, onClose }: { cluster: Cluster; of: IntegrationRejectedRecord; onClose: () => void }): ReactNode {
   const queries = useQueryClient()
   const original = useQuery({ queryKey: ['correct-record', cluster.id, of.id], gcTime: 0, staleTime: Infinity, retry: false, queryFn: ({ signal }) => load(cluster, of, signal) })
-  const { record, warning, wasResent } = original.data ?? {}
+  const { record, notices, wasResent } = original.data ?? {}
   // A resend can report further missing fields. Earlier ones stay, because they may have been filled in.
   const [earlier, setEarlier] = useState<string[]>([])
   const missing = useMemo(() => [...new Set([...earlier, ...missingPaths(of)])], [earlier, of])
@@ -60,7 +60,7 @@ export function CorrectRecord({ cluster, of, onClose }: { cluster: Cluster; of: 
   })
   // After a failed resend, the record has the previous cause until it is read again.
   const current = !send.data || send.data.error?.includes(of.reason) === true
-  const reason = current ? <RejectionReason cause={of.cause} reason={of.reason} /> : <RunError error={send.data?.error} rejection={send.data?.rejection} />
+  const reason = current ? <RejectionReason cause={of.cause} reason={of.reason} /> : <RunError error={send.data?.error} rejection={send.data?.rejection} diagnosis={send.data?.diagnosis} />
   // The cluster stores the original values with the reason of the last attempt, which may have had other values.
   const isEarlier = wasResent === true && !send.data && !of.question
   const faulty = current && !isEarlier ? faultyField(fields, edits, of.cause) : undefined
@@ -74,7 +74,7 @@ export function CorrectRecord({ cluster, of, onClose }: { cluster: Cluster; of: 
       {send.data && !send.data.held && <div className="box bad" role="alert"><strong>{t('integrations.correct.failed')}</strong> {reason}</div>}
       {!send.data && <div className="box warn">{isEarlier && <strong>{t('integrations.correct.earlier')} </strong>}{reason}</div>}
       {isEarlier && <p>{t('integrations.correct.original')}</p>}
-      {warning && <div className="box warn">{phraseText(warning) ?? warning}</div>}
+      <WarningsOf of={{ notices }} className="box warn" />
       <ResendDuringPause cluster={cluster} of={original.data && [original.data]} />
       <p>{t('integrations.correct.help')}</p>
       {typeof row === 'string' && <p>{t('integrations.correct.unparsed')} <code>{row}</code></p>}

@@ -82,8 +82,9 @@ function RunMark({ state, run }: { state: State; run: IntegrationRun }) {
 
 function Reason({ cluster, run, message }: Omit<Progress, 'state'> & { cluster: Cluster }) {
   const text = withLabels(errorText(run?.error ?? message?.error))
-  if (causeText(message?.diagnosis) !== undefined) return <Failure cluster={cluster} cause={message?.diagnosis} text={text} />
+  const diagnosis = message?.diagnosis ?? run?.diagnosis
+  if (causeText(diagnosis) !== undefined) return <Failure cluster={cluster} cause={diagnosis} text={text} />
   const rejection = run?.rejection ?? message?.rejection
-  if (rejection && causeText(rejection.cause)) return <RunError error={run?.error ?? message?.error} rejection={rejection} />
+  if (rejection && causeText(rejection.cause)) return <RunError error={run?.error ?? message?.error} rejection={rejection} keys={run?.keys} />
   return message?.code === 'outgoing_down' ? <>{t('send.connectionDown')}<Original text={text} /></> : <ServerText text={text} />
 }

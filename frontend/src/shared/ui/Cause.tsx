@@ -1,18 +1,45 @@
 // Translates the causes of pauses, warnings and failures. The server's texts are English.
 import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
-import { type Cause, CauseCode } from '../../api/types'
-import { currentLanguage, optionalText, t, time } from '../../text'
-import { germanMessages } from '../../text/messages'
-import { kindName } from './kinds'
+import { type Cause, CauseCode, type Notice } from '../../api/types'
+import { messageText, optionalText, roleName, t, time } from '../../text'
+import { kindName, labelOfID } from './kinds'
 import { readable } from './readable'
 
 /** Returns undefined for a cause that is absent, unknown, or lacks a parameter. The caller then shows the server's text. */
 export function causeText(cause: Cause | undefined): string | undefined {
   if (!cause) return undefined
-  const translated = currentLanguage() === 'de' ? germanMessages.get(cause.code) : undefined
-  return withParams(optionalText(`cause.${cause.code}`), cause) ?? withParams(translated, cause)
+  const template = optionalText(`cause.${cause.code}`)
+  const own = withParams(template, cause)
+  if (own === undefined) return withParams(messageText(cause.code), cause)
+  const added = facts.flatMap((name): string[] => {
+    const value = cause.params?.[name]
+    return value === undefined || template?.includes(`{${name}}`) ? [] : [t(`fact.${name}`, { value })]
+  })
+  return added.length === 0 ? own : `${own} (${added.join(', ')})`
 }
+
+/** Parameters that only some partners report, so they follow the sentence. */
+const facts = ['status', 'column', 'constraint'] as const
+
+/** Like causeText, and names the connection that has caused it, unless the sentence does. */
+export function partnerText(cause: Cause | undefined): string | undefined {
+  const text = causeText(cause)
+  const template = cause && (optionalText(`cause.${cause.code}`) ?? messageText(cause.code))
+  const connection = cause?.params?.connection
+  return text !== undefined && connection && !template?.includes('{connection}') ? `${connection}: ${text}` : text
+}
+
+const eachOf = (list: string, show: (item: string) => string): string => list.split(', ').map((item): string => (item === '…' ? item : show(item))).join(', ')
+
+const instant = (value: string): string => (Number.isNaN(Date.parse(value)) ? value : time(value))
+
+/** How a parameter is shown, by its name. Any other is shown as it is. */
+const formats = new Map<string, (value: string) => string>([
+  ['at', instant], ['from', instant], ['to', instant], ['kind', kindName], ['role', roleName], ['have', roleName],
+  ['names', (list): string => eachOf(list, (name): string => t('phrase.quoted', { name }))],
+  ['definitions', (list): string => eachOf(list, labelOfID)],
+])
 
 /** Fills a text with the parameters of a cause. It returns undefined if one is missing. */
 export function withParams(template: string | undefined, { params = {} }: Cause): string | undefined {
@@ -20,8 +47,7 @@ export function withParams(template: string | undefined, { params = {} }: Cause)
   if (!template || [...template.matchAll(placeholder)].some(([, name = '']) => params[name] === undefined)) return undefined
   return template.replace(placeholder, (_: string, name: string): string => {
     const value = params[name] ?? ''
-    if (name === 'kind') return kindName(value)
-    return ['at', 'from', 'to'].includes(name) && !Number.isNaN(Date.parse(value)) ? time(value) : value
+    return formats.get(name)?.(value) ?? value
   })
 }
 
@@ -71,4 +97,22 @@ export function Explained({ cause, text, onAllow, children }: Props): ReactNode 
       <Original text={text} />
     </>
   )
+}
+
+/** A response that has warnings. The previous release sends only their texts. */
+export interface Warned {
+  notices?: Notice[] | undefined
+  warning?: string | undefined
+  warnings?: string[] | undefined
+}
+
+/** The warnings of a response, with their causes if it has them. */
+export function noticesOf({ notices, warning, warnings }: Warned = {}): Notice[] {
+  if (warnings) return warnings.map((text): Notice => notices?.find((one): boolean => one.text === text) ?? { text })
+  return notices ?? warning?.split('\n').map((text): Notice => ({ text })) ?? []
+}
+
+/** Each warning of a response, as a block of a class. */
+export function WarningsOf({ of, className }: { of: Warned | undefined; className: string }): ReactNode {
+  return noticesOf(of).map(({ text, cause }): ReactNode => <div key={text} className={className}><Explained cause={cause} text={text} /></div>)
 }

@@ -1,7 +1,6 @@
 // Adapts the server's sentences, which the CLI also prints, to the app. It changes only what is displayed.
 import { optionalText } from '../../text'
 import { labelOfID } from './kinds'
-import { phraseText } from './phrases'
 
 /** The page that does the work of a command. A command that is absent needs a shell, so its advice remains. */
 const pages = new Map(Object.entries({
@@ -44,8 +43,8 @@ const withKinds = (text: string): string => withFields(text).replace(id, (whole:
 /** A new integration or workflow has no earlier results to compare with. */
 const withoutEmptyBaseline = (text: string): string => text.replace(/, compared with 0(?: and 0)? of 0 before/g, '')
 
-/** Translates a common sentence. In any other, replaces kind/name with the definition's label, and a command with the page that does its work. */
-export const readable = (text: string): string => phraseText(text) ?? withKinds(withPages(withoutQuotes(withoutEmptyBaseline(text))))
+/** For a sentence without a translation: replaces kind/name with the definition's label, and a command with the page that does its work. */
+export const readable = (text: string): string => withKinds(withPages(withoutQuotes(withoutEmptyBaseline(text))))
 
 /** Names a field of a request whose form is unknown: "/spec/max_in_flight" becomes "Max in flight". */
 export function pointerLabel(pointer: string): string {

@@ -4,7 +4,7 @@ import type { UseQueryResult } from '@tanstack/react-query'
 import type { LucideIcon } from 'lucide-react'
 import { type ReactNode, useEffect, useState } from 'react'
 import { problemOf } from '../../api/http'
-import { type Problem, Text } from '../../api/types'
+import { type Fault, type Problem, Text } from '../../api/types'
 import { t } from '../../text'
 import { causeText, Explained, ServerText } from './Cause'
 import { Cid } from './Cid'
@@ -63,7 +63,7 @@ export function Failed({ error, retry, reword = readable, placed = [] }: FailedP
         <ul>
           {faults.map((fault) => (
             <li key={fault.pointer + fault.message}>
-              {pointerLabel(fault.pointer) && <strong>{pointerLabel(fault.pointer)}: </strong>}<ServerText text={fault.message} reword={reword === readable ? faultSentence : reword} />
+              {pointerLabel(fault.pointer) && <strong>{pointerLabel(fault.pointer)}: </strong>}<ServerText text={fault.message} reword={(): string => locatedSentence(fault, reword)} />
             </li>
           ))}
         </ul>
@@ -74,6 +74,12 @@ export function Failed({ error, retry, reword = readable, placed = [] }: FailedP
       </div>
     </div>
   )
+}
+
+/** Away from its form, a translation also names the document that the server's sentence starts with. */
+function locatedSentence(fault: Fault, reword: (text: string) => string): string {
+  const document = causeText(fault.cause) && fault.cause?.params?.document
+  return [document, faultSentence(fault, { reword })].filter(Boolean).join(': ')
 }
 
 /** Whether a node of the previous release was asked for an operation that is new in this one. */

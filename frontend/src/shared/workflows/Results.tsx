@@ -2,8 +2,8 @@
 import { Button, Progress as Bar } from '@mantine/core'
 import type { Cluster, WorkflowOutcome } from '../../api/types'
 import { runAt } from '../router/behind'
+import { WarningsOf } from '../ui/Cause'
 import { Dialog } from '../ui/Dialog'
-import { readable } from '../ui/readable'
 import { most, Rest } from '../ui/Rest'
 import { Failed } from '../ui/states'
 import { t } from '../../text'
@@ -49,12 +49,12 @@ function Outcomes({ cluster, outcomes, planned }: { cluster: Cluster; outcomes: 
     <div className="run-outcomes" tabIndex={0} role="group" aria-label={t('workflows.runs')}>
       <table className="plain">
         <tbody>
-          {outcomes.slice(0, most).map(({ workflow, id, changed, code, detail, warning }) => (
+          {outcomes.slice(0, most).map(({ workflow, id, changed, code, detail, ...warned }) => (
             <tr key={`${workflow}/${id}`}>
               <td><a href={runAt(cluster.id, workflow, id)} title={workflow}>{id}</a></td>
               <td>
                 <span className="badge" data-tone={changed ? 'ok' : code && 'critical'}>{changed ? yes : no}</span> {detail}
-                {warning?.split('\n').map((line) => <div key={line} className="warn-text">{readable(line)}</div>)}
+                <WarningsOf of={warned} className="warn-text" />
               </td>
             </tr>
           ))}

@@ -24,7 +24,6 @@ export const failures = {
   'failures.code.topic.full': 'Eine Warteschlange war voll.',
   'failures.code.topic.outcome_unknown': 'Die Cluster-Datenbank bestätigte eine Nachricht nicht.',
   'failures.code.topic.unavailable': 'Die Cluster-Datenbank war nicht verfügbar.',
-  'failures.exception': 'Der Code des Dienstes hat einen Fehler.',
   'failures.first': 'zuerst',
   'failures.help': 'Fehlgeschlagene Nachrichten mit Handlungsbedarf, nach Ursache gruppiert.',
   'failures.last': 'zuletzt',

@@ -28,7 +28,6 @@ export const frame = {
   'keys.switcher': 'Cluster wechseln',
   'keys.title': 'Tastenkürzel',
   'keys.undo': 'Letzte Aktion rückgängig machen',
-  'language.name': 'Deutsch',
   'link.help': 'Fügen Sie den Cluster zuerst hinzu. Der Fingerabdruck seiner CA lautet:',
   'link.unknown': 'Der Cluster dieses Links ist nicht in Ihrer Liste: {name}',
   'look.auto': 'Systemstandard',

@@ -23,7 +23,6 @@ export const failures = {
   'failures.code.topic.full': 'A queue was full.',
   'failures.code.topic.outcome_unknown': 'The cluster database did not confirm a message.',
   'failures.code.topic.unavailable': 'The cluster database was unavailable.',
-  'failures.exception': 'The service’s code has an error.',
   'failures.first': 'first',
   'failures.help': 'Failed messages that still need action, grouped by cause.',
   'failures.last': 'last',

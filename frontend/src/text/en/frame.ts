@@ -27,7 +27,6 @@ export const frame = {
   'keys.switcher': 'Switch cluster',
   'keys.title': 'Keyboard shortcuts',
   'keys.undo': 'Undo the last action',
-  'language.name': 'English',
   'link.help': 'Add the cluster first. Its CA fingerprint is:',
   'link.unknown': 'This link points to a cluster that is not in your list: {name}',
   'look.auto': 'System default',

@@ -18,7 +18,10 @@ import (
 	"signalbox.internal/node/internal/platform/tlsclient"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var breakerIsOpen = message.Template{Code: "breaker_open", Text: "the circuit breaker is open after repeated failures of the remote system"}
 
 const fairTime = time.Second // a caller that leaves the far side less time proves nothing
 
@@ -210,8 +213,10 @@ func (h *link) failure(ctx context.Context, a attempt, sent, nameStep bool) erro
 	}
 	switch guard, _ := errors.AsType[*netguard.Error](a.err); {
 	case a.refused:
-		return h.fail(http.StatusServiceUnavailable, service.CodeOutDown, "the circuit breaker is open after repeated failures of the remote system",
-			map[string]any{"retry_after_ms": h.breaker.retryAfter().Milliseconds()})
+		n := breakerIsOpen.New()
+		e := h.fail(http.StatusServiceUnavailable, service.CodeOutDown, n.Text, map[string]any{"retry_after_ms": h.breaker.retryAfter().Milliseconds()})
+		e.Diagnosis = n.Cause
+		return e
 	case ctx.Err() != nil:
 		return connector.Stopped(ctx, h.name)
 	case guard != nil:

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/library/effect"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/invalid"
 )
 
 // Connector opens Modbus connections. Those of its zero value do not share RTU lines.
@@ -59,7 +60,7 @@ func validateChannel(spec *odb.ChannelSpec) odb.Faults {
 		f.Add("/modbus/registers", "must have at most %d names", maxRegisters)
 	}
 	if s.Every.Std() < minInterval {
-		f.Add("/modbus/every", "must be at least %s", minInterval)
+		f.Report("/modbus/every", invalid.AtLeast.New("min", minInterval.String()))
 	}
 	readings.ValidateBody(&f, spec)
 	readings.ValidateValues(&f, spec, s.Registers)

@@ -9,6 +9,7 @@ import (
 
 	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // CheckMarkers checks that a channel's register can contain each of the no-value markers.
@@ -35,7 +36,7 @@ func validateMarkers(f *odb.Faults, values readings.Values, registers map[string
 			continue
 		}
 		if err := r.checkMarkers(markers[name]); err != nil {
-			f.Add(readings.ValuePointer(name)+"/missing", "%v", err)
+			f.Report(readings.ValuePointer(name)+"/missing", message.Of(err))
 		}
 	}
 }

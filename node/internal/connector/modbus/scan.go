@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // block is the registers that one request reads.
@@ -29,7 +30,7 @@ func plan(registers map[string]string, limit int) (blocks []block, f odb.Faults)
 	for _, name := range slices.Sorted(maps.Keys(registers)) {
 		r, err := parseRegister(registers[name])
 		if err != nil {
-			f.Add("/modbus/registers/"+strings.NewReplacer("~", "~0", "/", "~1").Replace(name), "%v", err)
+			f.Report("/modbus/registers/"+strings.NewReplacer("~", "~0", "/", "~1").Replace(name), message.Of(err))
 			continue
 		}
 		all = append(all, namedRegister{r, name})

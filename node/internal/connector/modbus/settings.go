@@ -9,6 +9,21 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	modbusPingRegister    = message.Template{Code: "modbus_ping_register", Text: "must be TABLE:ADDRESS, without a bit or string"}
+	modbusResponseTimeout = message.Template{Code: "modbus_response_timeout", Text: "must not exceed timeout, which is {limit}"}
+	modbusPause           = message.Template{Code: "modbus_pause", Text: "must be less than timeout, which is {limit}"}
+	modbusOverlap         = message.Template{Code: "modbus_overlap", Text: "must be 1 with framing=rtu or a pause, because requests cannot overlap"}
+	modbusBroadcast       = message.Template{
+		Code: "modbus_broadcast",
+		Text: "must not be 0 with framing=rtu: that is a broadcast, which every unit executes and none confirms",
+	}
+	modbusSerialNode   = message.Template{Code: "modbus_serial_node", Text: "must be the name of the node to which the line is attached; signalbox nodes lists them"}
+	modbusSerialDevice = message.Template{Code: "modbus_serial_device", Text: "must be an absolute path such as /dev/ttyUSB0, or a name such as COM3"}
+	modbusSerialHost   = message.Template{Code: "modbus_serial_host", Text: "host and port must be empty if modbus.serial.device is set"}
 )
 
 const (
@@ -54,33 +69,33 @@ var deviceSyntax = regexp.MustCompile(`^(/.+|(?i:COM)[1-9]\d{0,2})$`)
 func validateConnection(spec *odb.OutgoingSpec) (f odb.Faults) {
 	s := connector.SettingsOf[connectionSettings](spec.Settings)
 	if r, err := parseRegister(s.PingRegister); err != nil {
-		f.Add("/modbus/ping_register", "%v", err)
+		f.Report("/modbus/ping_register", message.Of(err))
 	} else if r.text || r.mask != 0 {
-		f.Add("/modbus/ping_register", "must be TABLE:ADDRESS, without a bit or string")
+		f.Report("/modbus/ping_register", modbusPingRegister.New())
 	}
 	if s.ResponseTimeout > spec.Timeout {
-		f.Add("/modbus/response_timeout", "must not exceed timeout, which is %s", spec.Timeout.Std())
+		f.Report("/modbus/response_timeout", modbusResponseTimeout.New("limit", spec.Timeout.Std().String()))
 	}
 	if s.Pause > 0 && s.Pause >= spec.Timeout {
-		f.Add("/modbus/pause", "must be less than timeout, which is %s", spec.Timeout.Std())
+		f.Report("/modbus/pause", modbusPause.New("limit", spec.Timeout.Std().String()))
 	}
 	if s.MaxOpen > 1 && (s.Pause > 0 || s.Framing == framingRTU) {
-		f.Add("/modbus/max_open", "must be 1 with framing=rtu or a pause, because requests cannot overlap")
+		f.Report("/modbus/max_open", modbusOverlap.New())
 	}
 	if s.Framing == framingRTU && s.Unit == 0 {
-		f.Add("/modbus/unit", "must not be 0 with framing=rtu: that is a broadcast, which every unit executes and none confirms")
+		f.Report("/modbus/unit", modbusBroadcast.New())
 	}
 	if node := s.Serial.Node; node == "all" || node == "one" || node == "" && s.UsesLocalDevice() {
-		f.Add("/modbus/serial/node", "must be the name of the node to which the line is attached; signalbox nodes lists them")
+		f.Report("/modbus/serial/node", modbusSerialNode.New())
 	}
 	if !s.UsesLocalDevice() {
 		return f
 	}
 	if !deviceSyntax.MatchString(s.Serial.Device) {
-		f.Add("/modbus/serial/device", "must be an absolute path such as /dev/ttyUSB0, or a name such as COM3")
+		f.Report("/modbus/serial/device", modbusSerialDevice.New())
 	}
 	if spec.Host != "" || spec.Port != 0 {
-		f.Add("/host", "host and port must be empty if modbus.serial.device is set")
+		f.Report("/host", modbusSerialHost.New())
 	}
 	return f
 }

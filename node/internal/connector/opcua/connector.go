@@ -15,6 +15,15 @@ import (
 	"signalbox.internal/node/internal/connector/common/readings"
 	"signalbox.internal/node/library/effect"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	pathNotAbsolute     = message.Template{Code: "path_not_absolute", Text: "must start with /"}
+	opcuaFingerprint    = message.Template{Code: "opcua_fingerprint", Text: "must be 64 hexadecimal digits, with or without colons"}
+	opcuaNeedsPolicy    = message.Template{Code: "opcua_needs_policy", Text: "requires a security policy"}
+	opcuaNeededByPolicy = message.Template{Code: "opcua_needed_by_policy", Text: "is required unless opcua.policy is none"}
 )
 
 const (
@@ -69,25 +78,25 @@ func (s *connectionSettings) fingerprint() string {
 func validateConnection(spec *odb.OutgoingSpec) (f odb.Faults) {
 	s := connector.SettingsOf[connectionSettings](spec.Settings)
 	if s.Path != "" && !strings.HasPrefix(s.Path, "/") {
-		f.Add("/opcua/path", "must start with /")
+		f.Report("/opcua/path", pathNotAbsolute.New())
 	}
 	if sum, err := hex.DecodeString(s.fingerprint()); s.Fingerprint != "" && (err != nil || len(sum) != sha256.Size) {
-		f.Add("/opcua/fingerprint", "must be 64 hexadecimal digits, with or without colons")
+		f.Report("/opcua/fingerprint", opcuaFingerprint.New())
 	}
 	if spec.Username == "" && !spec.Password.IsZero() {
-		f.Add("/username", "is required with password")
+		f.Report("/username", invalid.RequiredWith.New("other", "password"))
 	}
 	if s.Policy == policyNone {
 		if s.SignOnly {
-			f.Add("/opcua/sign_only", "requires a security policy")
+			f.Report("/opcua/sign_only", opcuaNeedsPolicy.New())
 		}
 		return f
 	}
 	if s.Certificate == "" {
-		f.Add("/opcua/certificate", "is required unless opcua.policy is none")
+		f.Report("/opcua/certificate", opcuaNeededByPolicy.New())
 	}
 	if s.Key.IsZero() {
-		f.Add("/opcua/key", "is required unless opcua.policy is none")
+		f.Report("/opcua/key", opcuaNeededByPolicy.New())
 	}
 	return f
 }
@@ -101,14 +110,14 @@ func validateChannel(spec *odb.ChannelSpec) (f odb.Faults) {
 	s := connector.SettingsOf[channelSettings](spec.Settings)
 	for _, name := range slices.Sorted(maps.Keys(s.Nodes)) {
 		if _, err := parseNode(s.Nodes[name]); err != nil {
-			f.Add("/opcua/nodes/"+strings.NewReplacer("~", "~0", "/", "~1").Replace(name), "%v", err)
+			f.Report("/opcua/nodes/"+strings.NewReplacer("~", "~0", "/", "~1").Replace(name), message.Of(err))
 		}
 	}
 	if len(s.Nodes) > maxNodes {
 		f.Add("/opcua/nodes", "must have at most %d names", maxNodes)
 	}
 	if every := s.Every.Std(); every < minInterval || every > maxInterval {
-		f.Add("/opcua/every", "must be from 10ms to 1m")
+		f.Report("/opcua/every", invalid.FromTo.New("min", "10ms", "max", "1m"))
 	}
 	readings.ValidateBody(&f, spec)
 	readings.ValidateValues(&f, spec, s.Nodes)

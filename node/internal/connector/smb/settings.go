@@ -6,6 +6,14 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	smbShare       = message.Template{Code: "smb_share", Text: "must be the name of a share"}
+	smbGuest       = message.Template{Code: "smb_guest", Text: "is required; for guest access, set it to guest and smb.protection to none"}
+	smbDomainTwice = message.Template{Code: "smb_domain_twice", Text: "cannot be used with a user name that contains a domain"}
 )
 
 // Descriptor implements [connector.Describer].
@@ -31,19 +39,19 @@ func (s *settings) root() string {
 func validate(spec *odb.OutgoingSpec) (f odb.Faults) {
 	s := connector.SettingsOf[settings](spec.Settings)
 	if strings.ContainsAny(s.Share, "/\\\x00\r\n") {
-		f.Add("/smb/share", "must be the name of a share, got %q; put the server in host and the path in smb.folder", s.Share)
+		f.Report("/smb/share", smbShare.New().Extended(", got %q; put the server in host and the path in smb.folder", s.Share))
 	}
 	for element := range strings.FieldsFuncSeq(s.Folder, func(r rune) bool { return r == '/' || r == '\\' }) {
 		if element != "." && !validName(element) {
-			f.Add("/smb/folder", "must be a path in the share such as orders/in, got %q", s.Folder)
+			f.Report("/smb/folder", invalid.Syntax.New("subject", "a path in the share", "example", "orders/in").Extended(", got %q", s.Folder))
 			break
 		}
 	}
 	switch {
 	case spec.Username == "":
-		f.Add("/username", "is required; for guest access, set it to guest and smb.protection to none")
+		f.Report("/username", smbGuest.New())
 	case strings.Contains(spec.Username, `\`) && s.Domain != "":
-		f.Add("/smb/domain", "cannot be used with a user name that contains a domain")
+		f.Report("/smb/domain", smbDomainTwice.New())
 	}
 	return f
 }

@@ -2,7 +2,6 @@ package sql
 
 import (
 	"context"
-	"strconv"
 	"strings"
 
 	"signalbox.internal/node/internal/connector"
@@ -73,9 +72,5 @@ func (a *transactionArgs) Describe(l connector.Link) (text string) {
 
 // traceRows records in the trace how many rows a statement returned or changed.
 func traceRows[N int | int64](ctx context.Context, n N) {
-	if n == 1 {
-		trace.SetResult(ctx, "1 row")
-	} else {
-		trace.SetResult(ctx, strconv.FormatInt(int64(n), 10)+" rows")
-	}
+	trace.SetRows(ctx, int64(n))
 }

@@ -76,6 +76,7 @@ type dbFault struct {
 	sqlstate   string // empty when it has none
 	constraint string // unique, foreign_key, not_null, check or empty
 	name       string // of the constraint, where the database tells it
+	column     string // that has violated the constraint, likewise
 	transient  bool   // a repeat may succeed
 	undone     bool   // it was refused before anything was done: a repeat is safe
 	lost       bool   // the session is gone, or the server is not ready

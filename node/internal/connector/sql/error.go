@@ -61,7 +61,7 @@ func (s *link) failure(ctx context.Context, err error) (e *service.Error, down b
 	if g, ok := errors.AsType[*netguard.Error](err); ok {
 		return fail(http.StatusInternalServerError, service.CodeNotAllow, g.Error()), true
 	}
-	f, fromDB := s.dialect.fault(err)
+	f, fromDB := s.fault(err)
 	c, connecting := errors.AsType[*connectError](err)
 	switch {
 	case connecting:
@@ -91,7 +91,7 @@ func (s *link) failure(ctx context.Context, err error) (e *service.Error, down b
 
 // causeOf returns the cause of a driver's error, or nil. The server's own response takes precedence.
 func (s *link) causeOf(err error) *base.Cause {
-	f, fromDB := s.dialect.fault(err)
+	f, fromDB := s.fault(err)
 	switch {
 	case f.denied:
 		return base.NewCause(base.CauseCredentialsRejected)
@@ -100,7 +100,8 @@ func (s *link) causeOf(err error) *base.Cause {
 	case !fromDB:
 		return connector.Classify(err)
 	}
-	return failure.Database{Driver: s.spec.Driver, SQLState: f.sqlstate, Number: f.number, Constraint: f.constraint, Unavailable: f.lost}.Cause()
+	cause := failure.Database{Driver: s.spec.Driver, SQLState: f.sqlstate, Number: f.number, Constraint: f.constraint, Unavailable: f.lost}.Cause()
+	return cause.With("constraint", f.name, "column", f.column)
 }
 
 // connectFailure explains why no session was opened. The server's own error takes precedence,
@@ -149,6 +150,9 @@ func (f dbFault) describe(details map[string]any) {
 	}
 	if f.name != "" {
 		details["constraint_name"] = f.name
+	}
+	if f.column != "" {
+		details["column"] = f.column
 	}
 	if f.transient {
 		details["transient"] = true

@@ -181,12 +181,12 @@ func postgresFault(err error) (dbFault, bool) {
 	if !ok {
 		return dbFault{}, false
 	}
-	f := dbFault{message: e.Message, sqlstate: e.Code, name: e.ConstraintName}
+	f := dbFault{message: e.Message, sqlstate: e.Code, name: e.ConstraintName, column: e.ColumnName}
 	switch e.Code {
 	case "23505", "23P01":
-		f.constraint = constraintUnique
+		f.constraint, f.column = constraintUnique, firstGroup(postgresKey, e.Detail)
 	case "23503":
-		f.constraint = constraintForeignKey
+		f.constraint, f.column = constraintForeignKey, firstGroup(postgresKey, e.Detail)
 	case "23502":
 		f.constraint = constraintNotNull
 	case "23514":

@@ -10,6 +10,16 @@ import (
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	tcpListen       = message.Template{Code: "tcp_listen", Text: "must be a port with an optional IP address, such as :2575 or 10.0.0.5:2575"}
+	tcpBody         = message.Template{Code: "tcp_body", Text: "must be hl7, text, json, xml or binary, because a TCP message has no media type"}
+	tcpReplyWithHl7 = message.Template{Code: "tcp_reply_with_hl7", Text: "cannot be combined with body=hl7, which sends HL7 acknowledgements"}
+	tcpCharset      = message.Template{Code: "tcp_charset", Text: "must be a character set that includes ASCII, such as utf-8, iso-8859-1 or windows-1252"}
+	tcpErrorWait    = message.Template{Code: "tcp_error_wait", Text: "requires tcp.application_ack=true, and must be shorter than timeout"}
 )
 
 // The values of ack_mode.
@@ -53,21 +63,21 @@ func (s *channelSettings) framing() framing { return framing{s.Framing, s.Length
 func validateChannel(spec *odb.ChannelSpec) (f odb.Faults) {
 	s := connector.SettingsOf[channelSettings](spec.Settings)
 	if s.Listen != "" && !isListenAddress(s.Listen) {
-		f.Add("/tcp/listen", "must be a port with an optional IP address, such as :2575 or 10.0.0.5:2575")
+		f.Report("/tcp/listen", tcpListen.New())
 	}
 	if mediaTypes[spec.Body] == "" {
-		f.Add("/body", "must be hl7, text, json, xml or binary, because a TCP message has no media type")
+		f.Report("/body", tcpBody.New())
 	}
 	if s.ClientCA != "" && !s.TLS {
-		f.Add("/tcp/client_ca", "requires tcp.tls=true")
+		f.Report("/tcp/client_ca", invalid.Requires.New("other", "tcp.tls=true"))
 	} else if s.ClientCA != "" && !x509.NewCertPool().AppendCertsFromPEM([]byte(s.ClientCA)) {
-		f.Add("/tcp/client_ca", "contains no PEM certificate")
+		f.Report("/tcp/client_ca", invalid.NoPEM.New())
 	}
 	if s.FrameTimeout == 0 {
-		f.Add("/tcp/frame_timeout", "must be greater than 0")
+		f.Report("/tcp/frame_timeout", invalid.Positive.New())
 	}
 	if s.AckMode == ackOriginal && spec.Body != bodyHL7 {
-		f.Add("/tcp/ack_mode", "requires body=hl7")
+		f.Report("/tcp/ack_mode", invalid.Requires.New("other", "body=hl7"))
 	}
 	if !validateCharset(&f, s.Charset) {
 		return f
@@ -76,7 +86,7 @@ func validateChannel(spec *odb.ChannelSpec) (f odb.Faults) {
 		if _, err := s.textFrame(reply[1]); err != nil {
 			f.Add(reply[0], "cannot be sent: %v", err)
 		} else if reply[1] != "" && spec.Body == bodyHL7 {
-			f.Add(reply[0], "cannot be combined with body=hl7, which sends HL7 acknowledgements")
+			f.Report(reply[0], tcpReplyWithHl7.New())
 		}
 	}
 	return f
@@ -97,7 +107,7 @@ func validateCharset(f *odb.Faults, label string) bool {
 	encoded, err := charset.Encode(label, []byte(sample))
 	valid := err == nil && slices.Equal(encoded, []byte(sample))
 	if !valid {
-		f.Add("/tcp/charset", "must be a character set that includes ASCII, such as utf-8, iso-8859-1 or windows-1252")
+		f.Report("/tcp/charset", tcpCharset.New())
 	}
 	return valid
 }
@@ -120,13 +130,13 @@ type connectionSettings struct {
 func validateConnection(spec *odb.OutgoingSpec) (f odb.Faults) {
 	s := connector.SettingsOf[connectionSettings](spec.Settings)
 	if spec.Port == 0 {
-		f.Add("/port", "is required, for example 2575")
+		f.Report("/port", invalid.RequiredExample.New("example", "2575"))
 	}
 	if s.MaxReply == 0 || s.MaxReply > 16<<20 {
 		f.Add("/tcp/max_reply", "must be greater than 0 and at most 16MiB")
 	}
 	if s.ErrorWait > 0 && (!s.ApplicationAck || s.ErrorWait >= spec.Timeout) {
-		f.Add("/tcp/error_wait", "requires tcp.application_ack=true, and must be shorter than timeout")
+		f.Report("/tcp/error_wait", tcpErrorWait.New())
 	}
 	validateCharset(&f, s.Charset)
 	return f

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // Change is what saving a model writes.
@@ -46,7 +47,7 @@ func (s Stored) Change(in integrationapi.SaveRequest, warnings []model.Problem) 
 		if p.Warning {
 			c.Warnings = append(c.Warnings, p.At+": "+p.Message)
 		} else {
-			faults.Add("/model/"+strings.ReplaceAll(p.At, ".", "/"), "%s", p.Message)
+			faults.Report("/model/"+strings.ReplaceAll(p.At, ".", "/"), &message.Notice{Text: p.Message, Cause: p.Cause})
 		}
 	}
 	if err := faults.Err("save integration", s.Name); err != nil {

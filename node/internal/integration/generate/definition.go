@@ -240,7 +240,9 @@ func (g *generator) checkSpec(at string, d Definition) {
 	if invalid, ok := errors.AsType[*odb.Error](err); ok && len(invalid.Faults) > 0 {
 		for _, f := range invalid.Faults {
 			if f.Code != odb.CodeUndefinedVariable && f.Pointer != "/service" { // only a cluster has variables
-				g.fail(at+strings.ReplaceAll(f.Pointer, "/", "."), "invalid", "reason", f.Message)
+				p := newProblem(at+strings.ReplaceAll(f.Pointer, "/", "."), "invalid", []string{"reason", f.Message})
+				p.Cause = f.Cause
+				g.add(p)
 			}
 		}
 		return

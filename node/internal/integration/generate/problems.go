@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -239,12 +240,10 @@ func (r *report) add(p model.Problem) {
 
 func newProblem(at, code string, args []string) model.Problem {
 	p := model.Problem{At: at, Code: code, Args: map[string]string{}}
-	var pairs []string
 	for pair := range slices.Chunk(args, 2) {
 		p.Args[pair[0]] = textlimit.Prefix(pair[1], 400)
-		pairs = append(pairs, "{"+pair[0]+"}", p.Args[pair[0]])
 	}
-	p.Message = strings.NewReplacer(pairs...).Replace(messages[code])
+	p.Message = message.Fill(messages[code], p.Args)
 	return p
 }
 

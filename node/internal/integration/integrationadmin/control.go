@@ -16,7 +16,17 @@ import (
 	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/scheduler/outlook"
+)
+
+var (
+	runAwaitsRetry = message.Template{
+		Code: "run_awaits_retry",
+		Text: "integration {name} has a failed run that will be retried automatically; wait for it, or first cancel the run {run} of the job {job}, after which a new run can repeat its deliveries",
+	}
+	pollPaused = message.Template{Code: "poll_paused", Text: "integration {name} is paused; resume it to poll its source"}
+	pollBusy   = message.Template{Code: "poll_busy", Text: "integration {name} is already running; try again when it has finished"}
 )
 
 func (h Handlers) pauseIntegration(c *endpoint.Call, in wire.Name) (wire.None, error) {
@@ -116,8 +126,7 @@ func (h Handlers) checkNoRetry(ctx context.Context, in *inventory.Integration) e
 			return err
 		}
 		if i := slices.IndexFunc(runs, func(r odb.Run) bool { return r.Attempt > 0 }); i >= 0 {
-			return endpoint.Reject(http.StatusConflict, api.CodeConflict,
-				"integration %s has a failed run that will be retried automatically; wait for it, or first cancel the run %s of the job %s, after which a new run can repeat its deliveries", in.Name, runs[i].ID, job.Name)
+			return endpoint.RejectWith(http.StatusConflict, api.CodeConflict, runAwaitsRetry.New("name", in.Name, "run", runs[i].ID, "job", job.Name))
 		}
 	}
 	return nil
@@ -131,11 +140,11 @@ func (h Handlers) pollNow(ctx context.Context, in *inventory.Integration) error 
 			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "%v", err)
 		}
 		if snap.ChannelControls()[d.ID].Paused {
-			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s is paused; resume it to poll its source", in.Name)
+			return endpoint.RejectWith(http.StatusConflict, api.CodeConflict, pollPaused.New("name", in.Name))
 		}
 		busy := func(s channelapi.ChannelSummary) bool { return s.Channel == d.Name && s.InFlight+s.Waiting > 0 }
 		if slices.ContainsFunc(h.Consumers(ctx).Channels, busy) {
-			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "integration %s is already running; try again when it has finished", in.Name)
+			return endpoint.RejectWith(http.StatusConflict, api.CodeConflict, pollBusy.New("name", in.Name))
 		}
 	}
 	return h.controlChannels(ctx, polled, func(control *odb.ChannelControl) { control.Polls++ })

@@ -83,6 +83,7 @@ func (h Handlers) summarizeIntegrations(c *endpoint.Call, snap *odb.Snapshot, al
 		if len(activity.Runs) > 0 {
 			last := activity.Runs[0]
 			last.Error, last.Invalid, last.Rejection, s.Last = "", nil, nil, &last // they can quote data
+			last.Diagnosis, last.Keys = nil, nil
 		}
 		if slices.ContainsFunc(activity.Runs, isRunning) {
 			s.Waiting = inventory.WaitOf(in.Connections(), connections())

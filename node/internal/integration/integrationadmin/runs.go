@@ -1,6 +1,7 @@
 package integrationadmin
 
 import (
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/runtime/pipeline/ledger"
@@ -15,6 +16,7 @@ func (h Handlers) listIntegrationRuns(c *endpoint.Call, in wire.Name) (integrati
 	for i, r := range activity.Runs {
 		if r.Error != "" && !c.SeesServiceErrors() {
 			activity.Runs[i].Error, activity.Runs[i].Invalid, activity.Runs[i].Rejection = health.Withheld, nil, nil
+			activity.Runs[i].Diagnosis, activity.Runs[i].Keys = base.NewCause(base.CauseErrorWithheld), nil
 		}
 	}
 	return activity, err

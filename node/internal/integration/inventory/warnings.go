@@ -5,13 +5,15 @@ import (
 	"slices"
 	"time"
 
-	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var integrationsPaused = message.Template{Code: "status_integrations_paused", Text: "integrations with a paused channel: {list}"}
 
 // Warnings reports paused integrations, for the cluster's status. They are not findings,
 // because a pause must not raise an alert or block an upgrade. snap may be nil.
-func (c *Cache) Warnings(ctx context.Context, snap *odb.Snapshot, sources Sources) (warnings []string) {
+func (c *Cache) Warnings(ctx context.Context, snap *odb.Snapshot, sources Sources) (warnings message.List) {
 	if snap == nil {
 		return nil
 	}
@@ -26,7 +28,8 @@ func (c *Cache) Warnings(ctx context.Context, snap *odb.Snapshot, sources Source
 		}
 	}
 	if len(paused) > 0 {
-		warnings = append(warnings, "integrations with a paused channel: "+endpoint.Shorten(paused))
+		const most = 5
+		warnings.Add(integrationsPaused.Listing("list", paused, most))
 	}
 	return warnings
 }

@@ -10,7 +10,10 @@ import (
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var lastAdmin = message.Template{Code: "last_admin", Text: "{name} is the last account with the admin role; grant the role to another account first"}
 
 // UpdateAccount changes an account, and revokes the credentials that the change ends. If in sets a password,
 // hash replaces the stored one; an empty hash removes it.
@@ -88,7 +91,7 @@ func (a *Manager) keepsAdmin(ctx context.Context, without string) error {
 	was := slices.ContainsFunc(all, func(x odb.Account) bool { return x.Name == without && isAdmin(x) })
 	others := slices.ContainsFunc(all, func(x odb.Account) bool { return x.Name != without && isAdmin(x) })
 	if was && !others {
-		return endpoint.Reject(http.StatusConflict, api.CodeConflict, "%s is the last account with the admin role; grant the role to another account first", without)
+		return endpoint.RejectWith(http.StatusConflict, api.CodeConflict, lastAdmin.New("name", without))
 	}
 	return nil
 }

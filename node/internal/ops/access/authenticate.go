@@ -10,7 +10,10 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var tooManyLogins = message.Template{Code: "too_many_logins", Text: "too many failed authentication attempts; retry in {wait}"}
 
 // Authenticate identifies the caller by its bearer token, or else by its session cookie. It does not check the role.
 func (a *Manager) Authenticate(c *endpoint.Call) (endpoint.Caller, error) {
@@ -90,13 +93,13 @@ func (a *Manager) usable(c *endpoint.Call, name string) (odb.Account, error) {
 	return account, err
 }
 
-func (a *Manager) unauthorized(c *endpoint.Call, detail string) error {
+func (a *Manager) unauthorized(c *endpoint.Call, detail string) *api.Problem {
 	c.Writer.Header().Set("WWW-Authenticate", `Bearer realm="signalbox"`)
 	return endpoint.Reject(http.StatusUnauthorized, api.CodeUnauthorized, "%s", detail)
 }
 
 func tooMany(wait time.Duration) error {
-	p := endpoint.Reject(http.StatusTooManyRequests, api.CodeTooMany, "too many failed authentication attempts; retry in %s", max(wait, time.Second).Round(time.Second))
+	p := endpoint.RejectWith(http.StatusTooManyRequests, api.CodeTooMany, tooManyLogins.New("wait", max(wait, time.Second).Round(time.Second).String()))
 	p.RetryAfter = wait
 	return p
 }

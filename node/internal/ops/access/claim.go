@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"crypto/subtle"
 	"net/http"
+	"strconv"
 	"sync"
 	"time"
 
@@ -13,6 +14,18 @@ import (
 	"signalbox.internal/node/internal/platform/onetime"
 	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	claimIncorrect = message.Template{
+		Code: "claim_incorrect",
+		Text: "incorrect code; use the one shown on this node's console. The code is invalidated after {count} failed attempts",
+	}
+	claimExpired = message.Template{
+		Code: "claim_expired",
+		Text: "the node has no valid claim code: a code expires after {life} or {count} failed attempts. To generate a new one, run signalbox claim --new-code on the node's host",
+	}
 )
 
 // The one-time code is valid for so long, and void after so many wrong ones.
@@ -124,7 +137,7 @@ func (a *Manager) CheckClaimCode(c *endpoint.Call, code string) error {
 	}
 	a.CountGuess(c, "claim")
 	if there {
-		return endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "incorrect code; use the one shown on this node's console. The code is invalidated after %d failed attempts", maxClaimTries)
+		return endpoint.RejectWith(http.StatusForbidden, api.CodeForbidden, claimIncorrect.New("count", strconv.Itoa(maxClaimTries)))
 	}
 	claimed, err := a.claimed(c.Context())
 	if err != nil {
@@ -133,7 +146,7 @@ func (a *Manager) CheckClaimCode(c *endpoint.Call, code string) error {
 	if claimed {
 		return endpoint.Reject(http.StatusConflict, api.CodeConflict, claimedAlready)
 	}
-	return endpoint.Reject(http.StatusForbidden, api.CodeForbidden, "the node has no valid claim code: a code expires after %s or %d failed attempts. To generate a new one, run signalbox claim --new-code on the node's host", claimLife, maxClaimTries)
+	return endpoint.RejectWith(http.StatusForbidden, api.CodeForbidden, claimExpired.New("life", claimLife.String(), "count", strconv.Itoa(maxClaimTries)))
 }
 
 // claimedAs signs the new administrator in. The cluster is claimed by now: that

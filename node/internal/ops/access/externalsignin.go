@@ -67,7 +67,9 @@ func (a *Manager) signInFailure(c *endpoint.Call, p identity.Provider, err error
 		if explained := identity.Explain(err); explained != rejected.Reason { // the reason is logged with the request
 			a.env.Log.WarnContext(c.Context(), "identity provider rejected a sign-in", "cid", c.CID(), "identity", p.Name, "error", explained)
 		}
-		return a.unauthorized(c, rejected.Reason)
+		denied := a.unauthorized(c, rejected.Reason)
+		denied.Diagnosis = rejected.Cause
+		return denied
 	}
 	if _, stored := errors.AsType[*odb.Error](err); stored {
 		return err

@@ -9,7 +9,13 @@ import (
 	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/node/wire/signinapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var notOwnPassword = message.Template{
+	Code: "not_own_password",
+	Text: "is not the password of this account; if the account has none, an administrator must set the first one",
+}
 
 // ChangePassword changes the password of the caller's local account. It first verifies the current one as a
 // sign-in does, so that a token or an open browser is not enough. Other browsers are signed out; tokens remain valid.
@@ -42,7 +48,7 @@ func (a *Manager) ChangePassword(c *endpoint.Call, in signinapi.ChangePassword) 
 }
 
 func wrongCurrent() error {
-	return odb.Faults{{Pointer: "/current", Message: "is not the password of this account; if the account has none, an administrator must set the first one"}}.Err("change", "password")
+	return odb.FaultAt("/current", notOwnPassword.New()).Err("change", "password")
 }
 
 // endOthers ends every session of an account whose password was changed, but the one

@@ -6,13 +6,17 @@ import (
 	"crypto/subtle"
 	"encoding/base64"
 	"fmt"
+	"strconv"
 	"strings"
 	"unicode/utf8"
 
 	"golang.org/x/crypto/argon2"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var passwordLength = message.Template{Code: "password_length", Text: "has {count} characters; must have {min} to {max}"}
 
 // The cost of a password hash: 19 MiB and two passes, about 30 ms.
 const (
@@ -27,7 +31,7 @@ const (
 // HashPassword returns the argon2id hash of a password in PHC form, with a fresh salt.
 func HashPassword(password string) (string, error) {
 	if n := utf8.RuneCountInString(password); n < minPassword || n > maxPassword {
-		return "", odb.Faults{{Pointer: "/password", Message: fmt.Sprintf("has %d characters; must have %d to %d", n, minPassword, maxPassword)}}.Err("set", "password")
+		return "", odb.FaultAt("/password", passwordLength.New("min", strconv.Itoa(minPassword), "max", strconv.Itoa(maxPassword), "count", strconv.Itoa(n))).Err("set", "password")
 	}
 	var salt [16]byte
 	_, _ = rand.Read(salt[:]) // documented never to fail

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/boundedmap"
+	"signalbox.internal/node/internal/platform/identity"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/wire/signinapi"
@@ -294,7 +295,7 @@ func (a *Manager) verify(c *endpoint.Call, name, password, code string) (odb.Acc
 	}
 	if !checkPassword(hash, password) || hash == decoyHash {
 		a.countFailure(c, name, "password")
-		return odb.Account{}, endpoint.Reject(http.StatusUnauthorized, api.CodeUnauthorized, "incorrect account name or password")
+		return odb.Account{}, endpoint.RejectWith(http.StatusUnauthorized, api.CodeUnauthorized, identity.WrongLogin.New())
 	}
 	if err := a.verifyCode(c, account, code); err != nil {
 		return odb.Account{}, err

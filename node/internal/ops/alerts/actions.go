@@ -11,6 +11,8 @@ import (
 	"signalbox.internal/node/wire/alertapi"
 	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/timetable"
 )
 
@@ -71,9 +73,9 @@ func checkMute(r alertapi.MuteRequest, snap *odb.Snapshot) (length time.Duration
 	case strings.TrimSpace(r.For) == "":
 		faults.Add("/for", "is required; give a duration such as 2h or 7d")
 	case err != nil:
-		faults.Add("/for", "%v", err)
+		faults.Report("/for", message.Of(err))
 	case length < time.Second || length > maxMuteTime:
-		faults.Add("/for", "%.50q is out of range; must be between 1s and 365d", r.For)
+		faults.Report("/for", invalid.OutOfRange.New("value", fmt.Sprintf("%.50q", r.For), "min", "1s", "max", "365d"))
 	}
 	limit := func(pointer, text string, bytes int) {
 		if len(text) > bytes {
@@ -85,7 +87,7 @@ func checkMute(r alertapi.MuteRequest, snap *odb.Snapshot) (length time.Duration
 	limit("/reason", r.Reason, maxText)
 	if rule := odb.CleanName(r.Rule); rule != "" && len(r.Rule) <= maxPattern {
 		if err := health.CheckRulePattern(rule, snap); err != nil {
-			faults.Add("/rule", "%v", err)
+			faults.Report("/rule", message.Of(err))
 		}
 	}
 	return length, faults

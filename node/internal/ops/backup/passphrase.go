@@ -2,11 +2,19 @@ package backup
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	passphraseLength     = message.Template{Code: "passphrase_length", Text: "has {count} characters; expected {min} to {max}. Five random words make a good passphrase"}
+	passphraseControl    = message.Template{Code: "passphrase_control", Text: "contains a line break or another control character"}
+	passphraseRepetitive = message.Template{Code: "passphrase_repetitive", Text: "is too repetitive. Five random words make a good passphrase"}
 )
 
 // Bounds of a passphrase that a backup is made with.
@@ -28,11 +36,11 @@ func CheckPassphrase(p string) error {
 	case !utf8.ValidString(p):
 		faults.Add("/passphrase", "is not valid UTF-8")
 	case n < minPassphrase || n > maxPassphrase:
-		faults.Add("/passphrase", "has %d characters; expected %d to %d. Five random words make a good passphrase", n, minPassphrase, maxPassphrase)
+		faults.Report("/passphrase", passphraseLength.New("count", strconv.Itoa(n), "min", strconv.Itoa(minPassphrase), "max", strconv.Itoa(maxPassphrase)))
 	case strings.ContainsFunc(p, unicode.IsControl):
-		faults.Add("/passphrase", "contains a line break or another control character")
+		faults.Report("/passphrase", passphraseControl.New())
 	case steps(p) < minSteps:
-		faults.Add("/passphrase", "is too repetitive. Five random words make a good passphrase")
+		faults.Report("/passphrase", passphraseRepetitive.New())
 	}
 	return faults.Err("check", "passphrase")
 }

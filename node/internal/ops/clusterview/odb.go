@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // odbPatience is how long the ODB has to tell its revision for a status.
@@ -30,7 +31,7 @@ type ODB struct {
 	// PrepareRemoval returns nil once the ODB can continue without a node.
 	PrepareRemoval func(ctx context.Context, id string) error
 	// Warnings say what an administrator has to see to, though all is in force.
-	Warnings   func(ctx context.Context) []string
+	Warnings   func(ctx context.Context) message.List
 	LastBackup func(ctx context.Context) (*backupapi.LastBackup, error) // nil: there was none
 }
 

@@ -11,6 +11,15 @@ import (
 	"signalbox.internal/node/internal/telemetry/stats"
 	"signalbox.internal/node/internal/telemetry/timeseries"
 	"signalbox.internal/node/wire/timeseriesapi"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	lastMinuteMissing = message.Template{Code: "statistics_last_minute", Text: "the last minute is missing for {nodes}: no response"}
+	statisticsLost    = message.Template{
+		Code: "statistics_lost",
+		Text: "statistics for {count} calls from {from} to {to} were lost because Redis was unavailable for too long",
+	}
 )
 
 // times is a length of time, as nodes ask each other for it.
@@ -39,24 +48,25 @@ func (c *Cluster) Figures(ctx context.Context, q timeseriesapi.FiguresQuery) (ti
 	})
 	scope := stats.Scope(q.Scope)
 	ask := timeseries.Query{Key: stats.Key{Scope: scope, Name: q.Name}, From: q.From, To: q.To, Points: q.Points, Compare: q.Compare}
-	var notes []string
+	var notes message.List
 	if len(coverage.Missing) > 0 {
-		notes = append(notes, fmt.Sprintf("the last minute is missing for %s: no response", strings.Join(coverage.Missing, ", ")))
+		notes.Add(lastMinuteMissing.New("nodes", strings.Join(coverage.Missing, ", ")))
 	}
 	for _, one := range told {
 		ask.Unwritten = append(ask.Unwritten, one.Minutes...)
 		if lost := one.Lost; lost.Calls > 0 && lost.From.Before(q.To) && lost.To.After(q.From) {
-			notes = append(notes, fmt.Sprintf("statistics for %d calls from %s to %s were lost because Redis was unavailable for too long", lost.Calls, lost.From.UTC().Format(time.RFC3339), lost.To.UTC().Format(time.RFC3339)))
+			notes.Add(statisticsLost.New("count", fmt.Sprint(lost.Calls), "from", lost.From.UTC().Format(time.RFC3339), "to", lost.To.UTC().Format(time.RFC3339)))
 		}
 	}
 	return shown(c.cfg.Figures.Range(ctx, ask), q, notes), ctx.Err()
 }
 
 // shown is a range as the API shows it.
-func shown(r timeseries.Range, q timeseriesapi.FiguresQuery, notes []string) timeseriesapi.FiguresRange {
+func shown(r timeseries.Range, q timeseriesapi.FiguresQuery, notes message.List) timeseriesapi.FiguresRange {
+	notes = append(notes, r.Notes...)
 	scope := stats.Scope(q.Scope)
 	out := timeseriesapi.FiguresRange{
-		Scope: q.Scope, From: r.From.UTC(), To: r.To.UTC(), Warning: strings.Join(append(notes, r.Notes...), "; "),
+		Scope: q.Scope, From: r.From.UTC(), To: r.To.UTC(), Warning: notes.Join("; "), Notices: notes,
 		Items: []timeseriesapi.RangeFigures{}, All: rangeFigures("", scope, r.Sums.Total(scope), r),
 	}
 	for name, counts := range r.Sums.Of(scope) {

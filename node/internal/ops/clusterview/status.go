@@ -35,7 +35,8 @@ func (c *Cluster) Status(ctx context.Context) statusapi.Status {
 	if s.ODB.State != "up" && s.ODB.State != "read-only" {
 		return s
 	}
-	s.Warnings = c.cfg.ODB.Warnings(ctx)
+	warnings := c.cfg.ODB.Warnings(ctx)
+	s.Warnings, s.Notices = warnings.Texts(), warnings
 	var err error
 	if s.LastChange, err = c.lastChange(ctx); err != nil {
 		c.cfg.Log.WarnContext(ctx, "cannot read last change", "error", err)

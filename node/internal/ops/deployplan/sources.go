@@ -7,6 +7,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // maxPackages is how many packages one deployment may have.
@@ -28,7 +29,7 @@ func SourcesOf(in []api.Package) ([]deploy.Source, error) {
 		at := "/packages/" + strconv.Itoa(i)
 		name := odb.CleanName(p.Name)
 		if err := odb.CheckName(name); err != nil {
-			faults.Add(at+"/name", "%v", err)
+			faults.Report(at+"/name", message.Of(err))
 		}
 		if seen[name] {
 			faults.Add(at+"/name", "duplicate package %.50q", name)

@@ -16,9 +16,12 @@ import (
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/wire/keyapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/shellword"
 	"signalbox.internal/odb/textlimit"
 )
+
+var oldKeysRemain = message.Template{Code: "status_old_keys", Text: "the old keys remain valid because {name} has not accepted the new ones"}
 
 const (
 	// idleEvery is how often a node looks whether there is a replacement to carry on.
@@ -92,13 +95,14 @@ func (r *Replacement) State(ctx context.Context) (keyapi.KeyReplacement, error) 
 }
 
 // Warnings tells administrators which nodes a replacement waits for.
-func (r *Replacement) Warnings(ctx context.Context) (out []string) {
+func (r *Replacement) Warnings(ctx context.Context) (out message.List) {
 	now, err := r.load(ctx)
 	if err != nil || now.Over() {
 		return nil // the status tells of the ODB itself
 	}
 	for _, w := range now.Waiting {
-		out = append(out, "the old keys remain valid because "+w.Name+" has not accepted the new ones ("+w.Error+"); start it, or continue without it: signalbox keys replace --without "+shellword.Quote(w.Name))
+		n := oldKeysRemain.New("name", w.Name)
+		out.Add(n.Extended(" (%s); start it, or continue without it: signalbox keys replace --without %s", w.Error, shellword.Quote(w.Name)))
 	}
 	return out
 }

@@ -4,6 +4,7 @@ package mailbox
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"maps"
 	"net"
 	"net/mail"
@@ -14,6 +15,13 @@ import (
 
 	"signalbox.internal/node/wire/mailboxapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	mailboxTenant = message.Template{Code: "mailbox_tenant", Text: "must be the directory (tenant) ID, or a domain such as example.onmicrosoft.com"}
+	mailboxServer = message.Template{Code: "mailbox_server", Text: "must be HOST or HOST:PORT"}
 )
 
 // smtpPingEvery limits the logins of health checks as the default of IMAP does, because the provider counts both.
@@ -104,23 +112,23 @@ var tenantPattern = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9.-]*$`)
 
 func check(in mailboxapi.Mailbox) (faults odb.Faults) {
 	if err := cmp.Or(odb.CheckName(in.Name), odb.CheckName(in.Name+"-smtp")); err != nil {
-		faults.Add("/name", "%v", err)
+		faults.Report("/name", message.Of(err))
 	}
 	if parsed, err := mail.ParseAddress(in.Address); err != nil || parsed.Address != in.Address {
-		faults.Add("/address", "must be a mail address such as orders@example.com, got %.100q", in.Address)
+		faults.Report("/address", invalid.Mail.New("example", "orders@example.com", "value", fmt.Sprintf("%.100q", in.Address)))
 	}
 	needsTenant := in.Provider == mailboxapi.Microsoft && (in.AuthorizationURL == "" || in.TokenURL == "")
 	if needsTenant && !tenantPattern.MatchString(in.Tenant) {
-		faults.Add("/tenant", "must be the directory (tenant) ID, or a domain such as example.onmicrosoft.com")
+		faults.Report("/tenant", mailboxTenant.New())
 	}
 	if in.ClientID == "" {
-		faults.Add("/client_id", "is required")
+		faults.Report("/client_id", invalid.Required.New())
 	}
 	if in.ClientSecret == "" {
-		faults.Add("/client_secret", "is required")
+		faults.Report("/client_secret", invalid.Required.New())
 	}
 	if !in.Send && !in.Receive {
-		faults.Add("/send", "is required unless receive is set")
+		faults.Report("/send", invalid.RequiredUnless.New("other", "receive"))
 	}
 	return faults
 }
@@ -134,7 +142,7 @@ func (s server) replaced(address, pointer string, faults *odb.Faults) server {
 	host, port, _ := net.SplitHostPort(address) // both are empty after an error
 	number, err := strconv.ParseUint(port, 10, 16)
 	if err != nil || host == "" {
-		faults.Add(pointer, "must be HOST or HOST:PORT, got %.100q", address)
+		faults.Report(pointer, mailboxServer.New().Extended(", got %.100q", address))
 	}
 	s.host, s.port = host, int(number)
 	return s

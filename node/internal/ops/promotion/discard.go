@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/invalid"
 )
 
 // maxPromotedVersions limits the revisions that are searched for a promoted state.
@@ -25,7 +26,7 @@ func (m *Manager) Discard(c *endpoint.Call, in promotionapi.DiscardRequest) (pro
 		return promotionapi.Merge{}, err
 	}
 	if in.TargetID == "" {
-		return promotionapi.Merge{}, odb.Faults{{Pointer: "/target_id", Message: "is required"}}.Err("discard local changes", "")
+		return promotionapi.Merge{}, odb.FaultAt("/target_id", invalid.Required.New()).Err("discard local changes", "")
 	}
 	request := promotionapi.RevertRequest{DryRun: in.DryRun, Digest: in.Digest, Reason: cmp.Or(reason, "discard local changes")}
 	return m.undo(c, request, func(now *odb.Snapshot, journal project.Journal) (merge.Result, *odb.Snapshot, error) {

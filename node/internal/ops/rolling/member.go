@@ -20,6 +20,7 @@ import (
 	"signalbox.internal/node/internal/runtime/drain"
 	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -242,7 +243,7 @@ func (m *Member) poll(ctx context.Context) bool {
 func (m *Member) describe() report {
 	r := report{Version: m.cfg.Version, Platform: binstore.Platform, CountsWork: true}
 	if err := cmp.Or(m.cfg.Process.Switchable(), m.cfg.Binaries.Usable(), m.unreadable); err != nil {
-		r.Obstacle = err.Error()
+		r.Obstacle, r.Cause = err.Error(), message.CauseOf(err)
 	}
 	return r
 }

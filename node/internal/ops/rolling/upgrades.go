@@ -16,8 +16,14 @@ import (
 	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/replica"
 )
+
+var noRemoteUpgrade = message.Template{
+	Code: "no_remote_upgrade",
+	Text: "it has not started yet, or its release has no remote upgrades and must be upgraded on its host",
+}
 
 // UpgradeStore is the part of the ODB that the coordinator of an upgrade uses.
 type UpgradeStore interface {
@@ -125,9 +131,10 @@ func (u *Upgrades) describe(ctx context.Context, m *upgradeapi.UpgradeMember) (e
 	} else {
 		r, err = readReport(ctx, u.cfg.Store, m.ID)
 	}
-	m.Version, m.Platform, m.Obstacle = cmp.Or(r.Version, m.Version), r.Platform, r.Obstacle
+	m.Version, m.Platform, m.Obstacle, m.Cause = cmp.Or(r.Version, m.Version), r.Platform, r.Obstacle, r.Cause
 	if r.Platform == "" {
-		m.Obstacle = "it has not started yet, or its release has no remote upgrades and must be upgraded on its host"
+		n := noRemoteUpgrade.New()
+		m.Obstacle, m.Cause = n.Text, n.Cause
 	}
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -83,9 +84,10 @@ func (u upgradeState) binaryFor(platform string) (base.UpgradeBinary, bool) {
 // report is what a member says about itself, in a mark that only it writes. As for [upgradeState],
 // fields can only be added.
 type report struct {
-	Version  string `json:"version"`
-	Platform string `json:"platform"`
-	Obstacle string `json:"obstacle,omitempty"`
+	Version  string         `json:"version"`
+	Platform string         `json:"platform"`
+	Obstacle string         `json:"obstacle,omitempty"`
+	Cause    *message.Cause `json:"cause,omitempty"` // of Obstacle
 	// CountsWork is always true. Without it, the previous release reports the member's work as unknown.
 	CountsWork bool `json:"counts_work,omitempty"`
 

@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // Sender is safe for concurrent use.
@@ -92,7 +93,7 @@ func (s Sender) publish(ctx context.Context, channel odb.Named[*odb.ChannelSpec]
 	}
 	if _, err := s.Publish(ctx, in.CID, channel.S.Topic.Name, topicapi.Publish{Body: in.Content}); err != nil {
 		failure := service.AsError(err)
-		return channelapi.SentMessage{}, endpoint.Reject(failure.HTTPStatus(), failure.Code, "%s", failure.Message)
+		return channelapi.SentMessage{}, endpoint.RejectWith(failure.HTTPStatus(), failure.Code, &message.Notice{Text: failure.Message, Cause: failure.Diagnosis})
 	}
 	return channelapi.SentMessage{CID: in.CID}, nil
 }

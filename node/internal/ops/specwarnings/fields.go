@@ -166,28 +166,6 @@ func pastWarning(job *odb.JobSpec, now time.Time) string {
 	return fmt.Sprintf("at %q (zone %s) is in the past, so no run is scheduled; use a later time, or signalbox job run to run it now", job.At, cmp.Or(job.Zone, "UTC"))
 }
 
-// Stored returns the warnings about the definitions of a snapshot.
-func Stored(snap *odb.Snapshot) []string {
-	if snap == nil {
-		return nil
-	}
-	return storedJobsAndConnections(snap)
-}
-
-// storedJobsAndConnections summarizes a long list.
-func storedJobsAndConnections(snap *odb.Snapshot) (all []string) {
-	for _, job := range odb.Each[*odb.JobSpec](snap) {
-		if warning := job.S.Warning(); warning != "" {
-			all = append(all, "job "+job.Name+": "+warning)
-		}
-	}
-	const most = 5
-	if rest := len(all) - most; rest > 1 {
-		all = append(all[:most], fmt.Sprintf("%d more jobs have an ambiguous schedule; signalbox jobs lists them", rest))
-	}
-	return all
-}
-
 func identityWarnings(name string, spec json.RawMessage, after configuration) []string {
 	var provider struct{ Connection string }
 	var outgoing struct{ Type string }

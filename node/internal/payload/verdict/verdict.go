@@ -10,6 +10,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
+	"strconv"
 )
 
 // Role is the purpose of a request.
@@ -225,7 +226,10 @@ func statusFailure(status int, ownLogin bool) Verdict {
 
 // rejection returns the verdict on a status that blames the content of the request.
 func rejection(r Response) Verdict {
-	v := failure("the API returned %d", r.Status)
+	v := failure("%s", Returned(r.Status))
 	v.Cause, v.Quote = Rejected, excerpt(string(r.Body))
 	return v
 }
+
+// Returned is the [Verdict.Reason] of a request that is rejected for its status alone.
+func Returned(status int) string { return "the API returned " + strconv.Itoa(status) }

@@ -8,6 +8,12 @@ import (
 	"aead.dev/minisign"
 
 	"signalbox.internal/node/config"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	upgradesDisabled = message.Template{Code: "upgrades_disabled", Text: "remote upgrades are disabled (upgrade_keys is none)"}
+	noSigningKey     = message.Template{Code: "no_signing_key", Text: "no signing key is trusted; " + addKey}
 )
 
 // releaseKey is the public key that this binary was signed with. make dist sets it through the
@@ -25,11 +31,11 @@ var errAltered = errors.New("the binary does not match its signature: it was alt
 // trustedKeys returns the keys for a value of upgrade_keys, or the reason why there are none.
 func trustedKeys(setting string) ([]minisign.PublicKey, error) {
 	if setting == config.NoUpgradeKeys {
-		return nil, errors.New("remote upgrades are disabled (upgrade_keys is none)")
+		return nil, upgradesDisabled.New()
 	}
 	keys, err := config.ParseUpgradeKeys(cmp.Or(setting, releaseKey))
 	if err == nil && len(keys) == 0 {
-		err = errors.New("no signing key is trusted; " + addKey)
+		err = noSigningKey.New()
 	}
 	return keys, err
 }

@@ -1,7 +1,6 @@
 package certificates
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -9,6 +8,12 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/keypair"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	expiresSoon = message.Template{Code: "status_certificate_expires", Text: "the certificate for {host} ({source}) expires on {at}; renew it at its source"}
+	hasExpired  = message.Template{Code: "status_certificate_expired", Text: "the certificate for {host} ({source}) expired on {at}; renew it at its source"}
 )
 
 // soon is how long before its end a certificate is warned of.
@@ -27,8 +32,8 @@ func (m *Manager) Problems() []odb.Problem {
 	if text := m.FileProblem(); text != "" {
 		all = append(all, odb.Problem{Reason: "traffic port certificates: " + text})
 	}
-	for _, text := range m.ending(func(left time.Duration) bool { return left <= 0 }) {
-		all = append(all, odb.Problem{Reason: text, Code: base.ConditionCertificate})
+	for _, n := range m.ending(func(left time.Duration) bool { return left <= 0 }) {
+		all = append(all, odb.Problem{Reason: n.Text, Code: base.ConditionCertificate})
 	}
 	return all
 }
@@ -51,24 +56,26 @@ func (m *Manager) FileProblem() string {
 }
 
 // Warnings tells of certificates that end soon.
-func (m *Manager) Warnings() []string {
+func (m *Manager) Warnings() message.List {
 	return m.ending(func(left time.Duration) bool { return left > 0 && left < soon })
 }
 
 // ending tells of the certificates with so much time left, but for those that a younger
 // one replaces.
-func (m *Manager) ending(so func(left time.Duration) bool) []string {
-	var all []string
+func (m *Manager) ending(so func(left time.Duration) bool) (all message.List) {
 	now, t := m.cfg.Now(), m.inForce.Load()
 	for _, one := range t.all {
 		if !so(one.Leaf.NotAfter.Sub(now)) || t.replaced(one) || one.RenewsAutomatically(now) {
 			continue
 		}
-		verb := "expires"
+		sentence := expiresSoon
 		if !now.Before(one.Leaf.NotAfter) {
-			verb = "expired"
+			sentence = hasExpired
 		}
-		all = append(all, fmt.Sprintf("the certificate for %s (%s) %s on %s; renew it at its source", keypair.Title(one.Leaf), one.From, verb, one.Leaf.NotAfter.UTC().Format("2 January 2006, 15:04 UTC")))
+		end := one.Leaf.NotAfter.UTC()
+		n := sentence.New("host", keypair.Title(one.Leaf), "source", one.From, "at", end.Format("2 January 2006, 15:04 UTC"))
+		n.Cause = n.Cause.With("at", end.Format(time.RFC3339))
+		all.Add(n)
 	}
 	return all
 }

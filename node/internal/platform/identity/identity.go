@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // Kind is the name of the kind of definition.
@@ -80,13 +81,16 @@ type User struct {
 
 // RejectedError means that the credentials, or the provider's response, are not acceptable. Any other error means
 // that the provider is unavailable or misconfigured, and says nothing about the user.
-type RejectedError struct{ Reason string }
+type RejectedError struct {
+	Reason string
+	Cause  *message.Cause // of Reason; can be nil
+}
 
 // Error returns the reason, which contains no secret.
 func (e *RejectedError) Error() string { return e.Reason }
 
 func reject(format string, args ...any) error {
-	return &RejectedError{fmt.Sprintf(format, args...)}
+	return &RejectedError{Reason: fmt.Sprintf(format, args...)}
 }
 
 // grant is the plaintext of [User.Grant].

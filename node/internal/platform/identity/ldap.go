@@ -14,7 +14,11 @@ import (
 
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+// WrongLogin is the same for local accounts and for directories, so that it does not reveal where an account exists.
+var WrongLogin = message.Template{Code: "wrong_login", Text: "incorrect account name or password"}
 
 const (
 	maxUsername = 256 // bytes
@@ -23,7 +27,8 @@ const (
 
 // wrongPassword is the same for an unknown user, so that it does not reveal who exists.
 func wrongPassword(cause string) error {
-	return withDetail(reject("incorrect account name or password"), cause)
+	n := WrongLogin.New()
+	return withDetail(&RejectedError{Reason: n.Text, Cause: n.Cause}, cause)
 }
 
 // Authenticate checks a password with a provider of type ldap.

@@ -11,7 +11,16 @@ import (
 	"strings"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/textfile"
+)
+
+var (
+	secretFromElsewhere = message.Template{
+		Code: "secret_from_elsewhere",
+		Text: "the secret was encrypted for another definition or on another cluster; provide the plaintext secret",
+	}
+	secretUndecryptable = message.Template{Code: "secret_undecryptable", Text: "the secret cannot be decrypted; provide the plaintext secret"}
 )
 
 // maxSecretFile is the largest file that a file: reference may lead to, in bytes.
@@ -56,7 +65,7 @@ func (s *Sealer) Seal(kind, name string, spec, current odb.Spec) error {
 		case ref != "" && had && ref == old.Ref():
 		case strings.HasPrefix(ref, "sealed:"):
 			if text, err := s.Open(kind, name, pointer, *secret); err != nil || text == "" {
-				faults.Add(pointer, "the secret was encrypted for another definition or on another cluster; provide the plaintext secret")
+				faults.Report(pointer, secretFromElsewhere.New())
 			}
 		case ref == "":
 			if had && s.same(kind, name, pointer, old, *secret) {
@@ -86,7 +95,7 @@ func (s *Sealer) Reseal(kind, oldName, newName string, spec odb.Spec) error {
 		}
 		text, err := s.Open(kind, oldName, pointer, *secret)
 		if err != nil {
-			faults.Add(pointer, "the secret cannot be decrypted; provide the plaintext secret")
+			faults.Report(pointer, secretUndecryptable.New())
 			return nil
 		}
 		sealed, err := s.seal(kind, newName, pointer, text)

@@ -245,7 +245,7 @@ func TestStoredErrorsOfMailsAreNoDeviceWrites(t *testing.T) {
 	m := messageapi.Message{CID: c.call.CID, Service: "s", Source: "m", At: time.Now(), Status: http.StatusFailedDependency, Code: service.CodeOutgoing, Error: "any text"}
 	wantNoWarning := func(bulk bool) {
 		t.Helper()
-		if warning, err := b.store.CheckResend(t.Context(), m, bulk); warning != "" || err != nil {
+		if warning, err := b.store.CheckResend(t.Context(), m, bulk); warning != nil || err != nil {
 			t.Errorf("got %q, %v; want no warning", warning, err)
 		}
 	}
@@ -256,7 +256,7 @@ func TestStoredErrorsOfMailsAreNoDeviceWrites(t *testing.T) {
 	b.settle()
 	wantNoWarning(true)
 	m.CID = "other"
-	if warning, _ := b.store.CheckResend(t.Context(), m, false); !strings.Contains(warning, "device write") {
+	if warning, _ := b.store.CheckResend(t.Context(), m, false); warning == nil || !strings.Contains(warning.Text, "device write") {
 		t.Errorf("got %q for a message without a record; want the warning about a device write", warning)
 	}
 }

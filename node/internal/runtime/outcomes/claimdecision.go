@@ -7,7 +7,19 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+// ResultMismatch is an error of [ClaimRules.CheckResult].
+var ResultMismatch = message.Template{
+	Code: "tool_result_mismatch",
+	Text: "the result violates the service's output type ({reason}), so the agent could not read it; correct it, or give null as the result",
+}
+
+var callMayRun = message.Template{
+	Code: "tool_may_run",
+	Text: "node {name} may still be running this call, and can complete it in the next {wait}; wait that long, check the other system again, and then decide",
+}
 
 // ClaimRules are a feature's part in the decisions about its claims.
 type ClaimRules struct {
@@ -25,8 +37,8 @@ func (s *Store) checkClaimEnded(op string, o odb.Once) error {
 	if left <= 0 {
 		return nil
 	}
-	return odb.Errorf(odb.Conflict, op, o.Key, "node %s may still be running this call, and can complete it in the next %s; "+
-		"wait that long, check the other system again, and then decide", s.describe(o).Node, left.Truncate(time.Second)+time.Second)
+	wait := left.Truncate(time.Second) + time.Second
+	return &odb.Error{Kind: odb.Conflict, Op: op, Key: o.Key, Err: callMayRun.New("name", s.describe(o).Node, "wait", wait.String())}
 }
 
 // releasedClaim returns the details that replace those of o. Its ID remains bound to its arguments.
@@ -50,7 +62,7 @@ func (s *Store) settleClaim(ctx context.Context, in outcomeapi.OnceDecision, o o
 	settled.Value = old.Value
 	if string(result) != "null" {
 		if err := s.cfg.Claims.CheckResult(s.describe(o).Service, result); err != nil {
-			return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "%v", err)
+			return Decision{}, odb.Errorf(odb.Invalid, op, in.Key, "%w", err)
 		}
 		settled.Tool.Output = result
 	}

@@ -10,8 +10,11 @@ import (
 
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/textlimit"
 )
+
+var correctionUnchecked = message.Template{Code: "resend_correction_unchecked", Text: "cannot check whether a correction of it was delivered"}
 
 var errCorrectionUnconfirmed = errors.New("a correction of it may have been delivered, so the original was not resent; " +
 	"settle or release its unknown outcome if one is listed, and otherwise correct the message again or discard it")
@@ -91,9 +94,9 @@ func (t *Tracker) InterruptedCorrection(ctx context.Context) *Effect {
 
 // CheckOriginal returns an error if m must not be resent unchanged, because a correction of it may have taken effect.
 // Without the ODB, a message that needs no ODB gets only a warning.
-func (s *Store) CheckOriginal(ctx context.Context, m messageapi.Message) (warning string, err error) {
+func (s *Store) CheckOriginal(ctx context.Context, m messageapi.Message) (warning *message.Notice, err error) {
 	if m.Resolved || m.State == messageapi.MessageDone {
-		return "", nil
+		return nil, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, odbWait)
 	defer cancel()
@@ -101,16 +104,15 @@ func (s *Store) CheckOriginal(ctx context.Context, m messageapi.Message) (warnin
 	for _, cid := range slices.Compact(slices.Sorted(slices.Values(correlationIDs(m)))) {
 		for _, source := range sources {
 			mark, err := s.read(ctx, correctionKey(messageRef{CID: cid, Service: m.Service, Source: source}))
-			const unchecked = "cannot check whether a correction of it was delivered"
 			switch {
 			case err != nil && m.DeadLetter == "":
-				return unchecked, nil
+				return correctionUnchecked.New(), nil
 			case err != nil:
-				return "", fmt.Errorf("%s; try again when the ODB is available: %w", unchecked, err)
+				return nil, fmt.Errorf("%s; try again when the ODB is available: %w", correctionUnchecked.Text, err)
 			case slices.ContainsFunc(detailsOf(mark).Messages, func(r messageRef) bool { return r.matches(m) }):
-				return "", errCorrectionUnconfirmed
+				return nil, errCorrectionUnconfirmed
 			}
 		}
 	}
-	return "", nil
+	return nil, nil
 }

@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // Messages lists and resends the cluster's messages; *failures.Manager implements it.
@@ -233,11 +234,18 @@ func (d Decision) Continue(ctx context.Context, log Messages, account string, p 
 	}
 	out, err := d.resend(ctx, log, ids, account, p)
 	for i := range out.Items {
-		if r := &out.Items[i]; strings.Contains(r.Warning, unrecordedWarning) { // the operator has just checked the device
-			r.Warning, r.MayRepeat = strings.Trim(strings.Replace(r.Warning, unrecordedWarning, "", 1), "; "), false
-		}
+		dropUnrecorded(&out.Items[i])
 	}
 	return out.Items, errors.Join(append(problems, err, d.reportUnknown(ctx, out.Items))...)
+}
+
+// dropUnrecorded removes the warning about a device write without a record, because the operator has just checked the device.
+func dropUnrecorded(r *messageapi.Resent) {
+	isUnrecorded := func(n message.Notice) bool { return n.Cause.Is(unrecordedWrite.Code) }
+	if slices.ContainsFunc(r.Notices, isUnrecorded) {
+		r.SetWarnings(slices.DeleteFunc(r.Notices, isUnrecorded))
+		r.MayRepeat = false
+	}
 }
 
 // unlisted returns the messages that failed on a key under a release whose records name no messages.
@@ -246,7 +254,7 @@ func (d Decision) unlisted(ctx context.Context, log Messages) (ids []string, err
 		return nil, nil
 	}
 	err = eachUnresolved(ctx, log, "", func(m messageapi.Message) {
-		if len(ids) < maxListed && m.Code == codeLost && strings.Contains(m.Error, "the operation "+d.key+" started on ") {
+		if len(ids) < maxListed && m.Code == codeLost && statesLostOperation(m.Error, d.key) {
 			ids = append(ids, m.ID)
 		}
 	})

@@ -8,13 +8,24 @@ import (
 	"math"
 	"net/http"
 	"slices"
-	"strings"
 	"time"
 
 	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	unrecordedWrite = message.Template{
+		Code: "resend_unrecorded_write",
+		Text: "it failed after an unconfirmed device write that has no record, so a resend sends its writes again, but none of those inside a completed or settled ctx.once",
+	}
+	resultsExpired = message.Template{
+		Code: "resend_results_expired",
+		Text: "if its service uses ctx.once, the results may have expired, and a resend then repeats those operations",
+	}
 )
 
 // Failures also finds the failed files that the message log does not list.
@@ -95,36 +106,34 @@ func unresolvedCIDs(ctx context.Context, log Messages) (map[string]bool, error) 
 
 // CheckResend returns an error if m waits for a decision about a device write, or in bulk about an effect. Otherwise,
 // the warning says what a resend may do a second time. bulk means that a filter has selected m.
-func (s *Store) CheckResend(ctx context.Context, m messageapi.Message, bulk bool) (warning string, err error) {
+func (s *Store) CheckResend(ctx context.Context, m messageapi.Message, bulk bool) (warning *message.Notice, err error) {
 	ctx, cancel := context.WithTimeout(ctx, odbWait)
 	defer cancel()
 	unknown, err := s.unknownOf(ctx, m)
 	write, effect := firstOf(unknown, isWrite), firstOf(unknown, isEffect)
 	switch {
 	case write.Key != "":
-		return "", fmt.Errorf("the device may have executed its write; check the device, then settle or release the unknown outcome %s", write.Key)
+		return nil, fmt.Errorf("the device may have executed its write; check the device, then settle or release the unknown outcome %s", write.Key)
 	case err != nil && m.Status == http.StatusFailedDependency:
-		return "", fmt.Errorf("cannot check whether it has a write with an unknown outcome; try again when the ODB is available: %w", err)
+		return nil, fmt.Errorf("cannot check whether it has a write with an unknown outcome; try again when the ODB is available: %w", err)
 	case bulk && effect.Key != "": // after an error, the call itself holds the effect back
 		d := detailsOf(effect)
 		doubt := cmp.Or(s.questionOf(&d).Doubt, "its write may have taken effect; check the remote system")
-		return "", fmt.Errorf("%s, then settle or release the unknown outcome %s", doubt, effect.Key)
+		return nil, fmt.Errorf("%s, then settle or release the unknown outcome %s", doubt, effect.Key)
 	}
 	if s.failedOnWrite(ctx, m, effect.Key != "") && !s.hasWrites(ctx, m) {
 		if bulk {
-			return "", errors.New(unrecordedWarning + "; check the device, then resend it by its ID")
+			return nil, unrecordedWrite.New().Extended("; check the device, then resend it by its ID")
 		}
-		return unrecordedWarning, nil
+		return unrecordedWrite.New(), nil
 	}
 	return s.expiryWarning(ctx, m), nil
 }
 
-const unrecordedWarning = "it failed after an unconfirmed device write that has no record, so a resend sends its writes again, but none of those inside a completed or settled ctx.once"
-
 // failedOnWrite reports whether a message, of any release, failed after an unconfirmed device write. The error of an
 // effect has the same status and code, but its record names the message until that is resolved.
 func (s *Store) failedOnWrite(ctx context.Context, m messageapi.Message, awaitsEffect bool) bool {
-	if strings.Contains(m.Error, "may have executed the write") {
+	if statesUnconfirmedWrite(m.Error) {
 		return true
 	}
 	isUnconfirmed := m.Status == http.StatusFailedDependency && m.Code == service.CodeOutgoing
@@ -152,14 +161,14 @@ func (s *Store) hasWrites(ctx context.Context, m messageapi.Message) bool {
 	return false
 }
 
-func (s *Store) expiryWarning(ctx context.Context, m messageapi.Message) string {
+func (s *Store) expiryWarning(ctx context.Context, m messageapi.Message) *message.Notice {
 	if s.cfg.Now().Sub(m.At) < DefaultKeep {
-		return ""
+		return nil
 	}
 	if mark, err := smallstate.ResultsRetainedSince.Read(ctx, s.cfg.ODB); err == nil {
 		if since, err := time.Parse(time.RFC3339, mark.Value); err == nil && m.At.After(since) {
-			return ""
+			return nil
 		}
 	}
-	return "if its service uses ctx.once, the results may have expired, and a resend then repeats those operations"
+	return resultsExpired.New()
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/runtime/pipeline"
@@ -35,7 +36,7 @@ const (
 // Messages rebuilds the calls of stored messages; *failures.Manager implements it.
 type Messages interface {
 	// Replay passes run the call of a message, or the reason why its channel rejects the input.
-	Replay(ctx context.Context, id string, run func(ctx context.Context, c *service.Call, invalid error)) (warning string, err error)
+	Replay(ctx context.Context, id string, run func(ctx context.Context, c *service.Call, invalid error)) (warning *base.Notice, err error)
 }
 
 // Config is what a runner needs.
@@ -85,7 +86,9 @@ func (r *Runner) Run(ctx context.Context, src deploy.Source, message string, liv
 		}
 		out, failure = r.call(ctx, src, c, live)
 	})
-	out.Warning = warning
+	if warning != nil {
+		out.Warning, out.Notices = warning.Text, []base.Notice{*warning}
+	}
 	return out, errors.Join(err, failure)
 }
 

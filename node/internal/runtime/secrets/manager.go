@@ -131,9 +131,11 @@ func (m *Manager) Take(e *trace.Exchange) {
 	}
 	mask := m.cfg.Masked.Mask
 	e.Path, e.User, e.Fault.Message = mask(e.Path), mask(e.User), mask(e.Fault.Message)
+	e.Fault.Cause = e.Fault.Cause.Map(mask)
 	spans, _ := e.Spans()
 	for i := range spans {
 		s := &spans[i]
 		s.Target, s.Result, s.Fault.Message = mask(s.Target), mask(s.Result), mask(s.Fault.Message)
+		s.Fault.Cause = s.Fault.Cause.Map(mask)
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // action is an operator's request.
@@ -106,7 +107,7 @@ func (m *Runner) actOn(ctx context.Context, a action, ref workflowapi.WorkflowRu
 	if err == nil {
 		return out
 	}
-	out.Changed, out.Code, out.Detail, out.Warning = false, "conflict", err.Error(), ""
+	out.Changed, out.Code, out.Detail, out.Warning, out.Notices = false, "conflict", err.Error(), "", nil
 	if _, full := errors.AsType[capacityError](err); full || errors.Is(err, errUnconfirmed) || odb.KindOf(err) == odb.Unavailable {
 		out.Code = "unavailable"
 	} else if odb.KindOf(err) == odb.NotFound {
@@ -183,8 +184,8 @@ func (r *run) checkAllowed(name, deployed string) error {
 }
 
 func (m *Runner) apply(ctx context.Context, r *run, a action, out *workflowapi.WorkflowOutcome) (err error) {
-	var warnings []string
-	defer func() { out.Warning = strings.Join(warnings, "\n") }()
+	var warnings message.List
+	defer func() { out.Warning, out.Notices = warnings.Join("\n"), warnings }()
 	deployed := m.deployed(r.Workflow)
 	switch {
 	case r.MovedTo != "":

@@ -5,6 +5,15 @@ import (
 
 	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	parentFails = message.Template{
+		Code: "workflow_parent_fails",
+		Text: "its parent gets this as a failure, and is undone unless it handles that; close the parent to prevent this",
+	}
+	stepDismissed = message.Template{Code: "workflow_step_dismissed", Text: "{step} may have happened, and is no longer listed as an unknown outcome"}
 )
 
 // Why a closed run cannot be rerun.
@@ -26,7 +35,7 @@ func (r *run) closable() bool {
 }
 
 // close ends an open run without its undo, or records that a failed one needs no action.
-func (r *run) close(a action) (detail string, warnings []string) {
+func (r *run) close(a action) (detail string, warnings message.List) {
 	e := workflowapi.WorkflowEvent{Kind: workflowapi.Close, By: a.account}
 	e.Error = bounded(workflowapi.WorkflowError{Code: "workflow.closed", Message: cmp.Or(a.Reason, "no reason was given")})
 	r.note(e)
@@ -35,7 +44,7 @@ func (r *run) close(a action) (detail string, warnings []string) {
 		return "", nil
 	}
 	if r.Parent != nil && !r.Parent.Reported {
-		warnings = append(warnings, "its parent gets this as a failure, and is undone unless it handles that; close the parent to prevent this")
+		warnings.Add(parentFails.New())
 	}
 	if r.State == odb.WorkflowPaused || r.Confirm { // later steps may have happened since the backup
 		r.NoRerun = closedWithDoubt
@@ -48,7 +57,7 @@ func (r *run) close(a action) (detail string, warnings []string) {
 		if a.byParent { // only an operator who sees an unknown outcome may dismiss it
 			break
 		}
-		warnings = append(warnings, title(s.WorkflowEvent)+" may have happened, and is no longer listed as an unknown outcome")
+		warnings.Add(stepDismissed.New("step", title(s.WorkflowEvent)))
 		s.Doubt = true
 		r.abandon(s)
 	}

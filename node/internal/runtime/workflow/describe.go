@@ -4,12 +4,19 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strconv"
 	"time"
 
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	historyNearlyFull = message.Template{Code: "workflow_history_full", Text: "the history uses {percent}% of its limit, at which the run is parked"}
+	stepLimited       = message.Template{Code: "workflow_step_limited", Text: "{step} has not started; its service uses a rate-limited or throttled connection"}
 )
 
 // warnAtUsage is the share of the history's capacity, in percent, from which a run has a warning.
@@ -76,10 +83,13 @@ func (m *Runner) describe(r *run) workflowapi.WorkflowRun {
 	if r.Timer != "" {
 		out.Due = r.Due
 	}
+	warning := m.limitWarning(r)
 	if open && r.Parked == nil && r.usage() >= warnAtUsage {
-		out.Warning = fmt.Sprintf("the history uses %d%% of its limit, at which the run is parked", r.usage())
+		warning = historyNearlyFull.New("percent", strconv.Itoa(r.usage()))
 	}
-	out.Warning = cmp.Or(out.Warning, m.limitWarning(r))
+	if warning != nil {
+		out.Warning, out.Notices = warning.Text, message.List{*warning}
+	}
 	for _, s := range r.Steps {
 		e := s.WorkflowEvent
 		e.Input = nil
@@ -89,16 +99,16 @@ func (m *Runner) describe(r *run) workflowapi.WorkflowRun {
 }
 
 // limitWarning names a step that has been ready for some time, and to which the limits of a connection apply.
-func (m *Runner) limitWarning(r *run) string {
+func (m *Runner) limitWarning(r *run) *message.Notice {
 	if m.cfg.Limits == nil || r.halted() {
-		return ""
+		return nil
 	}
 	for _, s := range r.with(stepReady) {
 		if r.now().Sub(s.Began) > time.Second && m.cfg.Limits.Applies(Transport+"/"+r.Workflow, s.Service) {
-			return title(s.WorkflowEvent) + " has not started; its service uses a rate-limited or throttled connection"
+			return stepLimited.New("step", title(s.WorkflowEvent))
 		}
 	}
-	return ""
+	return nil
 }
 
 func (r *run) overdue() bool {

@@ -32,7 +32,7 @@ func TestDelayedStepNamesTheLimit(t *testing.T) {
 		r := newTestRun()
 		r.accept(request{Steps: []stepRequest{{Name: "a", Service: name}}})
 		r.odbTime = r.odbTime.Add(time.Minute)
-		if got := m.limitWarning(r); strings.Contains(got, "rate-limited") != want {
+		if got := m.limitWarning(r); (got != nil && got.Cause.Is(stepLimited.Code)) != want {
 			t.Errorf("%s: got %q, want a warning: %t", name, got, want)
 		}
 	}

@@ -7,7 +7,10 @@ import (
 	"time"
 
 	"signalbox.internal/node/wire/workflowapi"
+	"signalbox.internal/odb/message"
 )
+
+var optionsRetained = message.Template{Code: "workflow_options_retained", Text: "retains {options}"}
 
 // optionChanges describes the options that a migration changes, and those that it cannot.
 type optionChanges struct{ adopted, retained []string }
@@ -21,12 +24,12 @@ func (c *optionChanges) retain(format string, args ...any) {
 }
 
 // describe returns the detail and the warnings of an outcome.
-func (c *optionChanges) describe() (detail string, warnings []string) {
+func (c *optionChanges) describe() (detail string, warnings message.List) {
 	if len(c.adopted) > 0 {
 		detail = "adopts " + enumerate(c.adopted)
 	}
 	if len(c.retained) > 0 {
-		warnings = []string{"retains " + enumerate(c.retained)}
+		warnings.Add(optionsRetained.New("options", enumerate(c.retained)))
 	}
 	return detail, warnings
 }

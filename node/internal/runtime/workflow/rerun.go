@@ -9,7 +9,19 @@ import (
 
 	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/textlimit"
+)
+
+var (
+	stepsRepeat    = message.Template{Code: "rerun_steps", Text: "these steps have no undo, and happen a second time: {names}"}
+	childrenRepeat = message.Template{Code: "rerun_children", Text: "these children start again, and repeat whatever was not undone: {names}"}
+	signalsVoid    = message.Template{Code: "rerun_signals", Text: "earlier signals do not count, and must be sent again with new IDs: {names}"}
+	onceSkips      = message.Template{
+		Code: "rerun_once_skips",
+		Text: "ctx.once skips its operation for these keys, which still have results, even if the step was undone: {names}",
+	}
+	onceUnknown = message.Template{Code: "rerun_once_unknown", Text: "not all ctx.once keys of its steps are known, and ctx.once skips those that still have results"}
 )
 
 // maxPastEvents is the length of a history beyond which a run cannot be rerun.
@@ -22,7 +34,7 @@ func (r *run) rerunnable() bool {
 }
 
 // rerun starts a finished run again on the deployed version, and returns warnings about the earlier attempt.
-func (m *Runner) rerun(ctx context.Context, r *run, a action, hash string) (warnings []string, err error) {
+func (m *Runner) rerun(ctx context.Context, r *run, a action, hash string) (warnings message.List, err error) {
 	if len(r.events) > maxPastEvents {
 		return nil, fmt.Errorf("its history has more than %d events; start a run with another ID", maxPastEvents)
 	}
@@ -39,7 +51,7 @@ func (m *Runner) rerun(ctx context.Context, r *run, a action, hash string) (warn
 	}
 	if r.Confirm || r.endedAt().Before(restored) { // a restore pauses only open runs
 		r.Confirm = true
-		warnings = append(warnings, restoredRerunWarning)
+		warnings.Add(restoredRerun.New())
 	}
 	r.startAgain(hash, a.account)
 	_, obstacle, err := m.replay(ctx, r, hash)
@@ -115,7 +127,7 @@ func (r *run) startAgain(hash, account string) {
 }
 
 // rerunWarnings names what a rerun repeats, skips or lacks.
-func (m *Runner) rerunWarnings(ctx context.Context, r *run) ([]string, error) {
+func (m *Runner) rerunWarnings(ctx context.Context, r *run) (message.List, error) {
 	var permanent, children, signals []string
 	for _, e := range r.events[r.Past:] {
 		switch {
@@ -127,21 +139,21 @@ func (m *Runner) rerunWarnings(ctx context.Context, r *run) ([]string, error) {
 			signals = append(signals, e.Name)
 		}
 	}
-	var warnings []string
+	var warnings message.List
 	if len(permanent) > 0 {
-		warnings = append(warnings, "these steps have no undo, and happen a second time: "+enumerate(permanent))
+		warnings.Add(listing(stepsRepeat, permanent))
 	}
 	if len(children) > 0 {
-		warnings = append(warnings, "these children start again, and repeat whatever was not undone: "+enumerate(children))
+		warnings.Add(listing(childrenRepeat, children))
 	}
 	if len(signals) > 0 {
-		warnings = append(warnings, "earlier signals do not count, and must be sent again with new IDs: "+enumerate(signals))
+		warnings.Add(listing(signalsVoid, signals))
 	}
 	once, err := m.onceWarnings(ctx, r)
 	return append(once, warnings...), err
 }
 
-func (m *Runner) onceWarnings(ctx context.Context, r *run) (warnings []string, err error) {
+func (m *Runner) onceWarnings(ctx context.Context, r *run) (warnings message.List, err error) {
 	if m.cfg.Outcomes == nil {
 		return nil, nil
 	}
@@ -156,21 +168,25 @@ func (m *Runner) onceWarnings(ctx context.Context, r *run) (warnings []string, e
 		}
 	}
 	if len(stored) > 0 {
-		warnings = append(warnings, "ctx.once skips its operation for these keys, which still have results, even if the step was undone: "+
-			enumerate(stored)+" (signalbox once release KEY --force removes one)")
+		warnings.Add(listing(onceSkips, stored).Extended(" (signalbox once release KEY --force removes one)"))
 	}
 	if !r.OnceTracked {
-		warnings = append(warnings, "not all ctx.once keys of its steps are known, and ctx.once skips those that still have results (signalbox once list)")
+		warnings.Add(onceUnknown.New().Extended(" (signalbox once list)"))
 	}
 	return warnings, nil
 }
 
 // enumerate lists the first distinct names.
 func enumerate(names []string) string {
-	const limit = 10
-	names = slices.Compact(slices.Sorted(slices.Values(names)))
-	if len(names) > limit {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:limit], ", "), len(names)-limit)
-	}
-	return strings.Join(names, ", ")
+	return message.Enumerate(distinct(names), maxNames)
 }
+
+// listing fills the parameter names of a sentence with distinct, sorted names.
+func listing(sentence message.Template, names []string) *message.Notice {
+	return sentence.Listing("names", distinct(names), maxNames)
+}
+
+// maxNames limits the names in a sentence.
+const maxNames = 10
+
+func distinct(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }

@@ -8,10 +8,13 @@ import (
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/wire/workflowapi"
+	"signalbox.internal/odb/message"
 )
 
-const restoredRerunWarning = "the run was restored from an earlier state, and may have been rerun or completed manually since; " +
-	"it parks before each step, so that you can check the remote systems"
+var restoredRerun = message.Template{
+	Code: "rerun_restored",
+	Text: "the run was restored from an earlier state, and may have been rerun or completed manually since; it parks before each step, so that you can check the remote systems",
+}
 
 // RestoredAt returns a time that follows every change that survived the last restore, salvage, rescue or
 // acceptance of an older ODB. It is the zero time if none has happened.

@@ -74,6 +74,8 @@ type Letter struct {
 
 	// Rejection has the parts of Error if the receiver of a queue has rejected the message; see also [Letter.RejectionOf].
 	Rejection *base.Rejection `json:"rejection,omitempty"`
+	// Diagnosis is the cause of Error, if that has one.
+	Diagnosis *base.Cause `json:"diagnosis,omitempty"`
 }
 
 // Repeatable reports whether the message came from a sender that may also send it again.

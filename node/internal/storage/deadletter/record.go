@@ -87,7 +87,7 @@ func (l Letter) RejectionOf() *base.Rejection {
 }
 
 func (l Letter) withoutCause() Letter {
-	l.Rejection = nil
+	l.Rejection, l.Diagnosis = nil, nil
 	if l.Record != nil {
 		record := *l.Record
 		record.Cause, l.Record = nil, &record

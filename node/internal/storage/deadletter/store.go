@@ -91,7 +91,7 @@ func (s *Store) Put(ctx context.Context, channel odb.Named[*odb.ChannelSpec], d 
 		Service: failure.Service, Version: failure.Version, Node: failure.Node, CID: failure.CID, Attempts: failure.Attempts, Status: failure.Status, Code: failure.Code,
 		Error: failure.Error, Location: failure.Place, Outgoing: failure.Outgoing, Type: d.Type, Size: int64(len(d.Body)),
 		HasBody: d.Stream == nil && (len(d.Body) > 0 || !hasPermanentError(d)), Pauses: failure.Pauses, Keys: failure.Keys, ResponseLost: failure.ResponseLost,
-		Rejection: failure.Rejection,
+		Rejection: failure.Rejection, Diagnosis: failure.Diagnosis,
 	}
 	l.Delivered = s.unsaved.get(l.Key) // which a crash could still lose
 	_, err := s.write(ctx, &l, d)

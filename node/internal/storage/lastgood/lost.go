@@ -8,6 +8,12 @@ import (
 
 	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	codeMissing  = message.Template{Code: "status_code_missing", Text: "code is missing from the ODB and would be missing from a backup: {details}; deploy it again"}
+	accountsLost = message.Template{Code: "status_accounts_lost", Text: "accounts were lost with an earlier ODB ({details})"}
 )
 
 // recoverAccessAdvice tells the operator how to regain access after the accounts were lost.
@@ -48,21 +54,20 @@ func (c *Cache) RecordLostAccounts(ctx context.Context, metadata MetadataStore, 
 
 // Warnings returns warnings about deployed code and accounts that were lost with an earlier ODB.
 // Lost accounts are reported only while no enabled account has a password.
-func (c *Cache) Warnings(ctx context.Context, metadata MetadataStore) []string {
-	var out []string
+func (c *Cache) Warnings(ctx context.Context, metadata MetadataStore) (out message.List) {
 	if lost, err := c.Lacking(); len(lost) > 0 {
-		text := "code is missing from the ODB and would be missing from a backup: " + odb.LostCode(lost) + "; deploy it again"
+		n := codeMissing.New("details", odb.LostCode(lost))
 		if err != nil {
-			text += " (" + err.Error() + ")"
+			n = n.Extended(" (%v)", err)
 		}
-		out = append(out, text)
+		out.Add(n)
 	}
 	access := c.Access()
 	if access == nil || hasPassword(access) {
 		return out
 	}
 	if m, err := smallstate.LostAccounts.Read(ctx, metadata); err == nil && m.Value != "" {
-		out = append(out, "accounts were lost with an earlier ODB ("+m.Value+"); "+recoverAccessAdvice)
+		out.Add(accountsLost.New("details", m.Value).Extended("; %s", recoverAccessAdvice))
 	}
 	return out
 }

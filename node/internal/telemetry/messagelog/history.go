@@ -85,7 +85,7 @@ func attemptOf(m messageapi.Message) attempt {
 		a.Cause = groupIDOfMessage(m).String()
 	}
 	shorten := func(text string) string { return textlimit.Bytes(text, maxAttemptErrorBytes) }
-	a.Error, a.Rejection = shorten(a.Error), m.Rejection.Map(shorten)
+	a.Error, a.Rejection, a.Diagnosis = shorten(a.Error), m.Rejection.Map(shorten), m.Diagnosis
 	return a
 }
 

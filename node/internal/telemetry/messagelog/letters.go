@@ -41,7 +41,7 @@ func recordOfDeadLetter(d deadletter.Letter) *record {
 	r := &record{id: firstIDAt(d.At), at: d.At, cid: d.CID, outcome: outcomeFailed, important: true, keys: d.Keys, summary: summary{
 		Transport: d.Transport, Channel: d.Channel, Service: d.Service, Source: d.Source, Attempt: d.Attempts, Version: d.Version, Status: d.Status,
 		Code: d.Code, Error: d.Error, Location: d.Location, In: d.Size, InType: d.Type, HasIn: d.HasBody, DeadLetterKey: d.Key,
-		Rejection: d.RejectionOf(),
+		Rejection: d.RejectionOf(), Diagnosis: d.Diagnosis,
 	}}
 	if d.Status >= http.StatusBadRequest && d.Status < http.StatusInternalServerError {
 		r.outcome = outcomeRefused

@@ -99,6 +99,7 @@ type summary struct {
 	Request service.Identity `json:"rq,omitzero"` // for a resend; see [record.captureIdentity]
 
 	Rejection *base.Rejection `json:"rj,omitempty"` // the parts of Error
+	Diagnosis *base.Cause     `json:"dg,omitempty"` // of Error itself; use [summary.diagnosis]
 
 	Correction storedCorrection `json:"co,omitzero"`
 }
@@ -118,7 +119,10 @@ type storedSpan struct {
 	Code      string `json:"c,omitempty"`
 	Error     string `json:"e,omitempty"`
 	Location  string `json:"pl,omitempty"` // file:line where the error occurred
-	Cause     string `json:"ca,omitempty"` // see [trace.Fault.Cause]
+	Cause     string `json:"ca,omitempty"` // the code of [trace.Fault.Cause]
+
+	Params map[string]string `json:"cp,omitempty"` // of Cause
+	Rows   *int64            `json:"rw,omitempty"`
 }
 
 // outcomeOf classifies an exchange. A client error (4xx) is a rejection, not a failure.
@@ -149,7 +153,7 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 		Resent: e.Resent, Trace: hex.EncodeToString(e.Span[:]), Identity: e.Identity, Retrying: e.Retrying, DeadLetterKey: e.DeadLetter,
 	}
 	call, ok := e.Call.(*service.Call)
-	r.summary.Rejection = call.Rejection().Map(truncate)
+	r.summary.Rejection, r.summary.Diagnosis = call.Rejection().Map(truncate), e.Fault.Cause.Map(truncate)
 	r.summary.OnlyReplies = ok && call.OnlyReplies
 	if ok && call.Job != nil && e.Identity == "" {
 		r.summary.Identity = jobRunKeyPrefix + call.Job.Run
@@ -167,7 +171,10 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 		r.summary.Spans[i] = storedSpan{
 			Parent: s.Parent, Kind: string(s.Kind), Name: s.Name, Version: s.Version, Operation: s.Operation, Target: truncate(s.Target), Result: s.Result,
 			Start: s.Began.Microseconds(), Took: s.Took.Microseconds(), Code: s.Fault.Code, Error: truncate(s.Fault.Message), Location: s.Fault.Place,
-			Cause: s.Fault.Cause, Template: truncate(s.Template),
+			Template: truncate(s.Template), Rows: s.Rows,
+		}
+		if cause := s.Fault.Cause.Map(truncate); cause != nil {
+			r.summary.Spans[i].Cause, r.summary.Spans[i].Params = cause.Code, cause.Params
 		}
 	}
 	if r.summary.Location != "" {
@@ -185,26 +192,6 @@ func (s *summary) errorOrigin(parent int) *storedSpan {
 		if e.Parent == parent && e.Kind == string(trace.Service) && e.Error == s.Error && e.Location != "" {
 			return cmp.Or(s.errorOrigin(i), &s.Spans[i])
 		}
-	}
-	return nil
-}
-
-// diagnosis returns the cause of the connection's error with which the message has failed. It returns nil
-// if the service has handled that error and failed with another, unless a resend would repeat a request whose
-// response was lost.
-func (s *summary) diagnosis() *base.Cause {
-	isLost := func(e storedSpan) bool { return e.Cause == base.CauseResponseLost }
-	if i := slices.IndexFunc(s.Spans, isLost); i >= 0 && s.Code != "" {
-		return base.NewCause(base.CauseResponseLost, "connection", s.Spans[i].Name)
-	}
-	for _, e := range slices.Backward(s.Spans) {
-		if e.Kind != string(trace.Outgoing) || e.Code == "" {
-			continue
-		}
-		if e.Cause == "" || e.Code != s.Code {
-			return nil
-		}
-		return base.NewCause(e.Cause, "connection", e.Name)
 	}
 	return nil
 }
@@ -299,12 +286,13 @@ func (r *record) spans(node, tag string) []messageapi.Span {
 	}
 	out := []messageapi.Span{{
 		ID: s.Trace, Parent: s.Caller, Message: id, Node: node, Kind: "message", Name: name, Start: r.at.UTC(), TookMS: millis(s.Took),
-		Code: s.Code, Error: s.Error, Place: s.Location, Rejection: s.Rejection,
+		Code: s.Code, Error: s.Error, Place: s.Location, Rejection: s.Rejection, Diagnosis: s.diagnosis(),
 	}}
 	for i, e := range s.Spans {
 		out = append(out, messageapi.Span{
 			ID: spanID(s.Trace, i), Parent: spanID(s.Trace, e.Parent), Message: id, Node: node, Kind: e.Kind, Name: e.Name, Operation: e.Operation, Target: e.Target, Result: e.Result, Version: e.Version,
 			Start: r.at.Add(time.Duration(e.Start) * time.Microsecond).UTC(), TookMS: millis(e.Took), Code: e.Code, Error: e.Error, Place: e.Location, Template: e.Template,
+			Diagnosis: e.diagnosis(), Rows: e.Rows,
 		})
 	}
 	return out

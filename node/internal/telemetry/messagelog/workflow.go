@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/node/wire/workflowapi"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/shellword"
 )
 
@@ -79,6 +80,7 @@ func (l *Log) RedactRun(d *workflowapi.WorkflowRunDetail, permission content.Per
 	}
 	v.content = permission.Granted() && d.Withheld == ""
 	d.Problem, d.Warning = v.secrets.Mask(d.Problem), v.secrets.Mask(d.Warning)
+	d.Notices = message.List(d.Notices).Map(v.secrets.Mask)
 	d.Keys = slices.DeleteFunc(slices.Clone(d.Keys), func(k api.BusinessKey) bool { return matchesName(k.Name, v.fields) })
 	for i, k := range d.Keys {
 		d.Keys[i].Value = v.secrets.Mask(k.Value)

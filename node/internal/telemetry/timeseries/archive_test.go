@@ -247,7 +247,7 @@ func TestLongRedisOutage(t *testing.T) {
 		}
 		got := ask(t, []*node{n}, timeseries.Query{Key: stats.Key{Scope: stats.Service}, From: time.Now().Add(-20 * time.Minute), To: time.Now()})
 		if got.Sums.Total(stats.Service).Count != 2500*20 || len(got.Notes) != 1 {
-			t.Errorf("without Redis it has %d calls and says %q", got.Sums.Total(stats.Service).Count, got.Notes)
+			t.Errorf("without Redis it has %d calls and says %q", got.Sums.Total(stats.Service).Count, got.Notes.Texts())
 		}
 		n.stop()
 	})

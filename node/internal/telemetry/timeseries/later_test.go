@@ -61,7 +61,7 @@ func TestRangesAfterPruning(t *testing.T) {
 		got := ask(t, []*node{n}, timeseries.Query{Key: stats.Key{Scope: stats.Service}, From: tc.from, To: tc.to, Points: 24})
 		found := float64(got.Sums.Total(stats.Service).Count)
 		if length := got.To.Sub(got.From).Hours(); math.Abs(found-length) > 6 || math.Abs(found-tc.want) > 3 || len(got.Notes) != tc.notes {
-			t.Errorf("%s: %v hours in the %v from %v, %v were wanted; notes %q", name, found, length, got.From.In(in), tc.want, got.Notes)
+			t.Errorf("%s: %v hours in the %v from %v, %v were wanted; notes %q", name, found, length, got.From.In(in), tc.want, got.Notes.Texts())
 		}
 		drawn := int64(0)
 		for _, p := range got.Points {

@@ -2,10 +2,18 @@ package timeseries
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"signalbox.internal/node/internal/telemetry/stats"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	onlyMemory        = message.Template{Code: "statistics_only_memory", Text: "only data in the nodes' memory is shown because Redis does not respond"}
+	noComparison      = message.Template{Code: "statistics_no_comparison", Text: "the comparison period cannot be read"}
+	comparisonDiffers = message.Template{Code: "statistics_comparison", Text: "comparison period: {details}"}
+	rangeWidened      = message.Template{Code: "statistics_widened", Text: "data this old is stored only in whole {subject}, so the range is wider than requested"}
+	noEarlierData     = message.Template{Code: "statistics_start", Text: "no earlier statistics are available"}
 )
 
 // Query selects statistics for a time range.
@@ -23,8 +31,8 @@ type Range struct {
 	From, To   time.Time
 	Sums       stats.Sums
 	Points     []Point
-	Comparison *Range   // the comparison period, if requested
-	Notes      []string // warnings for the user, such as missing data or a widened range
+	Comparison *Range       // the comparison period, if requested
+	Notes      message.List // warnings for the user, such as missing data or a widened range
 }
 
 // Point is one chart point, summed over the selected names.
@@ -47,17 +55,17 @@ func (a *Archive) Range(ctx context.Context, q Query) Range {
 	}
 	if err != nil {
 		out = rangeFromUnwritten(q, s)
-		out.Notes = append(out.Notes, fmt.Sprintf("only data in the nodes' memory is shown because Redis does not respond: %v", err))
+		out.Notes.Add(onlyMemory.New().Extended(": %v", err))
 		return out
 	}
 	if q.Compare != "" {
 		previous, err := a.read(ctx, x, q, comparisonSpan(span{out.From.Unix(), out.To.Unix()}, q.Compare, a.zone()), 0)
 		if err != nil {
-			out.Notes = append(out.Notes, fmt.Sprintf("the comparison period cannot be read: %v", err))
+			out.Notes.Add(noComparison.New().Extended(": %v", err))
 			return out
 		}
 		for _, note := range previous.Notes {
-			out.Notes = append(out.Notes, "comparison period: "+note)
+			out.Notes.Add(comparisonDiffers.New("details", note.Text))
 		}
 		out.Comparison = &previous
 	}
@@ -69,11 +77,11 @@ func (a *Archive) read(ctx context.Context, idx *index, q Query, s span, maxPoin
 	p := idx.plan(months, s)
 	out := Range{Sums: stats.Sums{}}
 	if p.from < s.from || p.to > s.to {
-		out.Notes = append(out.Notes, "data this old is stored only in whole "+coarsestLevelOutside(p, s)+", so the range is wider than requested")
+		out.Notes.Add(rangeWidened.New("subject", coarsestLevelOutside(p, s)))
 	}
 	if first := idx.oldest(); first > p.from && first < p.to { // minutes that are not aggregated yet are newer
 		p.from = first
-		out.Notes = append(out.Notes, "no earlier statistics are available")
+		out.Notes.Add(noEarlierData.New())
 	}
 	out.From, out.To = time.Unix(p.from, 0), time.Unix(p.to, 0)
 	whole := &loader{a: a, q: q, bucketStarts: []int64{p.from}}

@@ -55,6 +55,6 @@ func TestYearOfManyServices(t *testing.T) {
 	}
 	got := a.Range(t.Context(), timeseries.Query{Key: stats.Key{Scope: stats.Service}, From: now.AddDate(0, -3, 0), To: now})
 	if len(got.Sums) != services || len(got.Notes) == 0 {
-		t.Errorf("the last quarter has %d services, and it says %q", len(got.Sums), got.Notes)
+		t.Errorf("the last quarter has %d services, and it says %q", len(got.Sums), got.Notes.Texts())
 	}
 }

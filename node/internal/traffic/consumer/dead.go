@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb/backoff"
@@ -85,6 +86,7 @@ func withTrace(failure connector.Failure, e *trace.Exchange) connector.Failure {
 	failure.Version, failure.Place = e.Version, e.Fault.Place
 	if e.Fault.Code == failure.Code && e.Fault.Message != "" {
 		failure.Error = e.Fault.Message // includes the cause, which operators may see but senders may not
+		failure.Diagnosis = messagelog.DiagnosisOf(e)
 	}
 	if call, ok := e.Call.(*service.Call); ok && e.Fault.Code == failure.Code {
 		failure.Rejection = call.Rejection()

@@ -15,26 +15,38 @@ import (
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	runNotStored = message.Template{
+		Code: "resend_run_not_stored",
+		Text: "an earlier release stored it without its run, so the service gets a new run id and planned time",
+	}
+	headersNotStored = message.Template{
+		Code: "resend_headers_not_stored",
+		Text: "an earlier release stored it without its query and headers, so the service does not get them",
+	}
 )
 
 // completeLegacyCall restores the route and path parameters of a call that an earlier release stored
 // without its headers and query. The warning names what cannot be restored.
-func (s *Sender) completeLegacyCall(c *service.Call, r *messagelog.Entry) (warning string, err error) {
+func (s *Sender) completeLegacyCall(c *service.Call, r *messagelog.Entry) (warning *message.Notice, err error) {
 	switch {
 	case r.HasContext:
-		return "", nil
+		return nil, nil
 	case c.Job != nil:
-		return "an earlier release stored it without its run, so the service gets a new run id and planned time", nil
+		return runNotStored.New(), nil
 	case c.HTTP == nil:
-		return "", nil
+		return nil, nil
 	}
 	if spec, ok := s.channel(r); ok {
 		c.HTTP.Pattern = spec.Path
 		if c.HTTP.Params, ok = pathParams(spec.Path, c.HTTP.Path); !ok {
-			return "", errors.New("an earlier release stored it without its path parameters, and its path no longer matches the channel")
+			return nil, errors.New("an earlier release stored it without its path parameters, and its path no longer matches the channel")
 		}
 	}
-	return "an earlier release stored it without its query and headers, so the service does not get them", nil
+	return headersNotStored.New(), nil
 }
 
 // pathParams extracts the parameters of a pattern from a decoded path.

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/common/readings"
@@ -15,14 +14,20 @@ import (
 	"signalbox.internal/node/trace"
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var stillListed = message.Template{Code: "resend_still_listed", Text: "its dead letter could not be updated and is still listed"}
 
 // maxResendKeys is how many idempotency keys of past resends a dead letter retains.
 const maxResendKeys = 10
 
-// outOfOrderWarning is returned for the resend of a dead letter that has a message key. Deliveries are
+// outOfOrder is returned for the resend of a dead letter that has a message key. Deliveries are
 // not recorded by key, so the node cannot tell whether later messages were actually delivered.
-const outOfOrderWarning = "later messages with its key may have been delivered; check that this older one does not overwrite their data"
+var outOfOrder = message.Template{
+	Code: "resend_out_of_order",
+	Text: "later messages with its key may have been delivered; check that this older one does not overwrite their data",
+}
 
 // letterHolder is a [holder] whose message is in the ODB, so that any node can act on it.
 type letterHolder interface {
@@ -30,7 +35,7 @@ type letterHolder interface {
 	// redeliver prepares the delivery of d; see [Sources.Redeliver].
 	redeliver(ctx context.Context, d *connector.Delivery) (Deliver, error)
 	// warnings returns the risks of a resend, and marks out accordingly.
-	warnings(ctx context.Context, req actionRequest, out *messageapi.Resent) []string
+	warnings(ctx context.Context, req actionRequest, out *messageapi.Resent) message.List
 }
 
 // deadLetter is the [holder] of a message that a channel has stored in the ODB after its last attempt.
@@ -68,7 +73,7 @@ func (h deadLetter) discard(ctx context.Context, req actionRequest) messageapi.D
 	if err == nil {
 		h.f.log.SaveLetterAction(ctx, messagelog.MessageOfLetter(h.claim.Letter), req.action(messageapi.Resent{ID: req.ID, Outcome: messageapi.ResolvedByDiscard}))
 	}
-	return discardResult(h.claim.Service, "", err)
+	return discardResult(h.claim.Service, nil, err)
 }
 
 func (h deadLetter) redeliver(ctx context.Context, d *connector.Delivery) (Deliver, error) {
@@ -80,7 +85,7 @@ func (h deadLetter) redeliver(ctx context.Context, d *connector.Delivery) (Deliv
 	return h.f.cfg.Sender.Sources().Redeliver(ctx, h.claim.ChannelID, d)
 }
 
-func (h deadLetter) warnings(ctx context.Context, req actionRequest, out *messageapi.Resent) []string {
+func (h deadLetter) warnings(ctx context.Context, req actionRequest, out *messageapi.Resent) message.List {
 	return h.f.laterMessageWarnings(ctx, messagelog.MessageOfLetter(h.claim.Letter), req, out)
 }
 
@@ -121,11 +126,12 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 	}
 	deliver, err := kind.redeliver(ctx, message)
 	if err == nil && message.Key != "" {
-		warnings = append(warnings, outOfOrderWarning)
+		warnings.Add(outOfOrder.New())
 	}
 	warnings = append(warnings, kind.warnings(ctx, req, out)...)
 	if err != nil || req.DryRun {
-		out.Outcome, out.Warning = messageapi.OutcomeWaiting, strings.Join(warnings, "; ")
+		out.Outcome = messageapi.OutcomeWaiting
+		out.SetWarnings(warnings)
 		return err
 	}
 	claimed, stop, err := c.KeepAlive(ctx)
@@ -163,9 +169,9 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 		err = saveResend(ctx, c, key, *out)
 	}
 	if err != nil {
-		r.warnings = append(r.warnings, fmt.Sprintf("its dead letter could not be updated and is still listed: %v", err))
+		r.warnings.Add(stillListed.New().Extended(": %v", err))
 	}
-	out.Warning = strings.Join(r.warnings, "; ")
+	out.SetWarnings(r.warnings)
 	return nil
 }
 
@@ -173,7 +179,7 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 func noteFailedResend(c *deadletter.Claim, r *resend, out messageapi.Resent) {
 	if c.Record == nil {
 		c.Attempts, c.Status, c.Error, c.Code, c.Location = c.Attempts+1, out.Status, out.Error, r.callErr.Code, r.callErr.Place
-		c.ResponseLost, c.Rejection = cmp.Or(r.responseLost, c.ResponseLost), out.Rejection
+		c.ResponseLost, c.Rejection, c.Diagnosis = cmp.Or(r.responseLost, c.ResponseLost), out.Rejection, out.Diagnosis
 		return
 	}
 	// It remains a rejected record, whatever has failed now.
@@ -185,7 +191,7 @@ func noteFailedResend(c *deadletter.Claim, r *resend, out messageapi.Resent) {
 }
 
 // checkLetter is [Manager.checkRepeats] and [Manager.checkDelivered] for a dead letter.
-func (f *Manager) checkLetter(ctx context.Context, l deadletter.Letter, req actionRequest, out *messageapi.Resent) ([]string, error) {
+func (f *Manager) checkLetter(ctx context.Context, l deadletter.Letter, req actionRequest, out *messageapi.Resent) (message.List, error) {
 	repeats, err := f.checkRepeats(ctx, messagelog.MessageOfLetter(l), req, out)
 	if err != nil {
 		return nil, err
@@ -197,6 +203,7 @@ func (f *Manager) checkLetter(ctx context.Context, l deadletter.Letter, req acti
 // saveResend adds result to the recent resends of a claimed dead letter, and saves that.
 func saveResend(ctx context.Context, c *deadletter.Claim, key string, result messageapi.Resent) error {
 	result.Error, result.Rejection = fmt.Sprintf("%.150s", result.Error), nil
+	result.Notices = nil // the dead letter's summary is limited in size
 	c.Resends = append(slices.DeleteFunc(c.Resends, func(r deadletter.Resend) bool { return r.Key == key }), deadletter.Resend{Key: key, Result: result})
 	c.Resends = c.Resends[max(0, len(c.Resends)-maxResendKeys):]
 	return c.Save(ctx)

@@ -2,7 +2,6 @@ package failures
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -10,6 +9,15 @@ import (
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	mayBeDelivered = message.Template{
+		Code: "resend_maybe_delivered",
+		Text: "an identical message may have been delivered, because {details}; check whether the receiver has it",
+	}
+	alreadyDelivered = message.Template{Code: "resend_delivered", Text: "an identical message has already succeeded at {at}"}
 )
 
 // deliveredPath is the peer route that returns a success which the node has not stored yet.
@@ -74,7 +82,7 @@ func doubtOf(reply peer.Reply[deliveredResponse], failed time.Time) string {
 
 // checkDelivered returns a warning if a resend of l would or might deliver its message a second time, and marks out
 // accordingly. Both are errors if a query has selected l, and a certain repeat also if the request skips resolved messages.
-func (f *Manager) checkDelivered(ctx context.Context, l deadletter.Letter, req actionRequest, out *messageapi.Resent) ([]string, error) {
+func (f *Manager) checkDelivered(ctx context.Context, l deadletter.Letter, req actionRequest, out *messageapi.Resent) (message.List, error) {
 	at, doubt, err := f.deliveredAt(ctx, l)
 	if err != nil {
 		return nil, fmt.Errorf("cannot check whether it has already succeeded; try again when the ODB is available: %w", err)
@@ -84,16 +92,16 @@ func (f *Manager) checkDelivered(ctx context.Context, l deadletter.Letter, req a
 	}
 	out.MayRepeat = true
 	if at.IsZero() {
-		text := "an identical message may have been delivered, because " + doubt + "; check whether the receiver has it"
+		n := mayBeDelivered.New("details", doubt)
 		if req.Bulk {
-			return nil, errors.New(text + ", then discard this one, or resend it by its message ID")
+			return nil, n.Extended(", then discard this one, or resend it by its message ID")
 		}
-		return []string{text}, nil
+		return message.List{*n}, nil
 	}
 	out.Delivered = at.UTC()
-	text := "an identical message has already succeeded at " + out.Delivered.Format(time.RFC3339)
+	n := alreadyDelivered.New("at", out.Delivered.Format(time.RFC3339))
 	if req.Bulk || req.SkipResolved {
-		return nil, errors.New(text + "; discard this one, or resend it by its message ID to deliver it a second time")
+		return nil, n.Extended("; discard this one, or resend it by its message ID to deliver it a second time")
 	}
-	return []string{text + "; a resend delivers it a second time"}, nil
+	return message.List{*n.Extended("; a resend delivers it a second time")}, nil
 }

@@ -7,6 +7,7 @@ import (
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/odb/message"
 )
 
 // The peer routes for a message in the receiving node's log.
@@ -94,7 +95,7 @@ func (f *Manager) resendOne(ctx context.Context, req actionRequest) (out resendR
 func (f *Manager) discardOne(ctx context.Context, req actionRequest) (out messageapi.Discarded) {
 	id := req.ID
 	if h, err := f.locate(ctx, &req); err != nil {
-		out = discardResult("", "", err)
+		out = discardResult("", nil, err)
 	} else {
 		out = h.discard(ctx, req)
 	}
@@ -105,6 +106,7 @@ func (f *Manager) discardOne(ctx context.Context, req actionRequest) (out messag
 // skip reports that the service was not called.
 func (r *resendResponse) skip(reason error) {
 	r.Outcome, r.CID, r.Error, r.Editable = messageapi.OutcomeSkipped, "", reason.Error(), nil
+	r.Diagnosis = message.CauseOf(reason)
 }
 
 // action returns the result of a request in the form that the log stores.
@@ -113,9 +115,13 @@ func (req actionRequest) action(result messageapi.Resent) messagelog.Action {
 }
 
 // discardResult reports a discard, or that err has prevented it.
-func discardResult(service, warning string, err error) messageapi.Discarded {
+func discardResult(service string, warning *message.Notice, err error) messageapi.Discarded {
 	if err != nil {
 		return messageapi.Discarded{Service: service, Outcome: messageapi.OutcomeSkipped, Error: err.Error()}
 	}
-	return messageapi.Discarded{Service: service, Outcome: messageapi.ResolvedByDiscard, Warning: warning}
+	out := messageapi.Discarded{Service: service, Outcome: messageapi.ResolvedByDiscard}
+	if warning != nil {
+		out.Warning, out.Notices = warning.Text, message.List{*warning}
+	}
+	return out
 }

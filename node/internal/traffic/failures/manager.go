@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // Config configures a Manager. Fields are required unless their comment says otherwise.
@@ -27,9 +28,9 @@ type Config struct {
 	Log         *slog.Logger
 
 	// CheckResend returns what a resend may repeat, or an error if it must wait. It can be nil.
-	CheckResend func(ctx context.Context, m messageapi.Message, bulk bool) (string, error)
+	CheckResend func(ctx context.Context, m messageapi.Message, bulk bool) (*message.Notice, error)
 	// CheckOriginal returns a warning, or an error if a message must not be resent unchanged. It can be nil.
-	CheckOriginal func(ctx context.Context, m messageapi.Message) (string, error)
+	CheckOriginal func(ctx context.Context, m messageapi.Message) (*message.Notice, error)
 	// LastWrite returns when an integration read the latest input that may have overwritten data. found is false for
 	// any other package, and logged if a resend is not known to compare keys. It can be nil.
 	LastWrite func(ctx context.Context, integration string) (last time.Time, found, logged bool, err error)

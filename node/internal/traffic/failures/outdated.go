@@ -2,9 +2,9 @@ package failures
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -15,10 +15,22 @@ import (
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
-// overwriteWarning is returned by a dry run if a resend would not hold back outdated records.
-const overwriteWarning = "later input has written records; a resend can overwrite newer values"
+var (
+	mayOverwrite = message.Template{Code: "resend_may_overwrite", Text: "later input has written records; a resend can overwrite newer values"}
+	overwritten  = message.Template{
+		Code: "resend_overwritten",
+		Text: "later input has written the key of {count} of its records, so this resend can have overwritten newer values",
+	}
+	maybeOverwritten = message.Template{
+		Code: "resend_maybe_overwritten",
+		Text: "later input may have written the key of {count} of its records, so this resend can have overwritten newer values",
+	}
+	laterFile          = message.Template{Code: "resend_later_file", Text: "a later file was processed; a resend can overwrite newer values"}
+	laterFileUnchecked = message.Template{Code: "resend_later_file_unchecked", Text: "cannot check whether a later file was processed"}
+)
 
 // markHeld gives a rejection the code [todoapi.CodeHeldBack] if the service has held back records. Such messages then form
 // their own failure group.
@@ -46,16 +58,16 @@ func (r *resend) reportOutdated(found *resumable.Resend, out *messageapi.Resent)
 	if found.SkipOutdated { // the error says so
 		return
 	}
-	verb := "has"
+	sentence := overwritten
 	if out.MayBeOutdated {
-		verb = "may have"
+		sentence = maybeOverwritten
 	}
-	r.warnings = append(r.warnings, fmt.Sprintf("later input %s written the key of %d of its records, so this resend can have overwritten newer values", verb, out.Outdated))
+	r.warnings.Add(sentence.New("count", strconv.Itoa(out.Outdated)))
 }
 
 // laterInputWarnings is for a dry run, which maps no record and therefore knows no key. read is when the service
 // read the message.
-func (f *Manager) laterInputWarnings(ctx context.Context, m messageapi.Message, read time.Time, req actionRequest, out *messageapi.Resent) []string {
+func (f *Manager) laterInputWarnings(ctx context.Context, m messageapi.Message, read time.Time, req actionRequest, out *messageapi.Resent) message.List {
 	spec, deployed := odb.Find[*odb.ServiceSpec](f.cfg.Sender.Snapshot(), "service", m.Service)
 	if !deployed || f.cfg.LastWrite == nil {
 		return f.laterFileWarnings(ctx, m, req)
@@ -69,13 +81,13 @@ func (f *Manager) laterInputWarnings(ctx context.Context, m messageapi.Message, 
 	case last.UnixMicro() <= read.UnixMicro():
 		return nil
 	case !logged:
-		return []string{overwriteWarning}
+		return message.List{*mayOverwrite.New()}
 	}
 	out.MayBeOutdated = true
 	if req.SkipOutdated {
 		return nil
 	}
-	return []string{overwriteWarning}
+	return message.List{*mayOverwrite.New()}
 }
 
 // writerOf returns the name under which the runs of a service are recorded. The queue of a target has its own, because
@@ -88,7 +100,7 @@ func writerOf(service, integration string) string {
 }
 
 // laterMessageWarnings is [Manager.laterInputWarnings] for a whole message. A job's run reads the current rows.
-func (f *Manager) laterMessageWarnings(ctx context.Context, m messageapi.Message, req actionRequest, out *messageapi.Resent) []string {
+func (f *Manager) laterMessageWarnings(ctx context.Context, m messageapi.Message, req actionRequest, out *messageapi.Resent) message.List {
 	if !req.DryRun || m.Transport == messagelog.TransportScheduler {
 		return nil
 	}
@@ -97,7 +109,7 @@ func (f *Manager) laterMessageWarnings(ctx context.Context, m messageapi.Message
 
 // laterFileWarnings is for a failed file of a service that is no integration, so that the node knows no keys. It
 // applies to channels whose order matters.
-func (f *Manager) laterFileWarnings(ctx context.Context, m messageapi.Message, req actionRequest) []string {
+func (f *Manager) laterFileWarnings(ctx context.Context, m messageapi.Message, req actionRequest) message.List {
 	if m.Transport != messagelog.TransportFile || m.State != messageapi.MessageFailed || req.Bulk {
 		return nil
 	}
@@ -106,10 +118,10 @@ func (f *Manager) laterFileWarnings(ctx context.Context, m messageapi.Message, r
 	}
 	later, err := f.log.ListLogged(ctx, messageapi.MessageQuery{Channel: m.Channel, From: m.At, Outcome: []string{messageapi.OutcomeDone}})
 	if err != nil {
-		return []string{"cannot check whether a later file was processed: " + err.Error()}
+		return message.List{*laterFileUnchecked.New().Extended(": %v", err)}
 	}
 	if !slices.ContainsFunc(later.Items, func(m messageapi.Message) bool { return m.Resent == "" }) {
 		return nil
 	}
-	return []string{"a later file was processed; a resend can overwrite newer values"}
+	return message.List{*laterFile.New()}
 }

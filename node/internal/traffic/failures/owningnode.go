@@ -24,7 +24,7 @@ func (h owningNode) resend(ctx context.Context, req actionRequest) (out resendRe
 
 func (h owningNode) discard(ctx context.Context, req actionRequest) (out messageapi.Discarded) {
 	if err := h.log.AskOwner(ctx, h.node, discardPath, req, &out); err != nil {
-		return discardResult("", "", err)
+		return discardResult("", nil, err)
 	}
 	return out
 }

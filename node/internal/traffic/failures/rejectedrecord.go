@@ -12,7 +12,13 @@ import (
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var mappingChanged = message.Template{
+	Code: "resend_mapping_changed",
+	Text: "the integration has changed since this record was rejected; check that its values match the current decimal mark, date format and time zone",
+}
 
 // recordTimeout limits the resend of a rejected record. A mail server may take ten minutes to confirm a mail.
 const recordTimeout = 15 * time.Minute
@@ -24,7 +30,7 @@ func (h rejectedRecord) resend(ctx context.Context, req actionRequest) resendRes
 	return h.resendWith(ctx, req, h)
 }
 
-func (h rejectedRecord) warnings(ctx context.Context, req actionRequest, out *messageapi.Resent) []string {
+func (h rejectedRecord) warnings(ctx context.Context, req actionRequest, out *messageapi.Resent) message.List {
 	warnings := h.f.mappingWarnings(h.claim.Letter, req)
 	if req.DryRun {
 		read := cmp.Or(h.claim.Record.Read, h.claim.At)
@@ -58,12 +64,12 @@ func (h rejectedRecord) redeliver(_ context.Context, d *connector.Delivery) (Del
 }
 
 // mappingWarnings reports that other code will read a rejected record than that which rejected it.
-func (f *Manager) mappingWarnings(d deadletter.Letter, req actionRequest) []string {
+func (f *Manager) mappingWarnings(d deadletter.Letter, req actionRequest) message.List {
 	if req.Version == versionOriginal {
 		return nil
 	}
 	if current, ok := odb.Find[*odb.ServiceSpec](f.cfg.Sender.Snapshot(), "service", d.Service); ok && current.Hash == d.Version {
 		return nil
 	}
-	return []string{"the integration has changed since this record was rejected; check that its values match the current decimal mark, date format and time zone"}
+	return message.List{*mappingChanged.New()}
 }

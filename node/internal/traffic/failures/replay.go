@@ -9,30 +9,39 @@ import (
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	onlyFailedBatch = message.Template{Code: "trial_only_batch", Text: "the service gets only the batch that failed, without the file's metadata and batch position"}
+	fileMoved       = message.Template{
+		Code: "trial_file_moved",
+		Text: "the channel passes no content, and the file is now in the failed folder, so the service cannot read it at its original path",
+	}
 )
 
 // Replay rebuilds the call of a message as a resend would, and passes it to run. It records nothing
 // and leaves the message and its source unchanged. inputErr is set if the channel rejects the input.
 // The warning says how the call differs from the original.
-func (f *Manager) Replay(ctx context.Context, id string, run func(ctx context.Context, c *service.Call, inputErr error)) (warning string, err error) {
+func (f *Manager) Replay(ctx context.Context, id string, run func(ctx context.Context, c *service.Call, inputErr error)) (warning *message.Notice, err error) {
 	if id, err = f.log.ResolveMessageID(ctx, id); err != nil {
-		return "", err
+		return nil, err
 	}
 	if _, key, ok := messagelog.ParseLetterID(id); ok {
-		return "", replayError(id, f.replayDeadLetter(ctx, key, run))
+		return nil, replayError(id, f.replayDeadLetter(ctx, key, run))
 	}
 	e, err := f.log.LoadForTrial(ctx, id)
 	if err != nil {
-		return "", replayError(id, err)
+		return nil, replayError(id, err)
 	}
 	c := e.Call(trace.NewCID())
 	if warning, err = f.cfg.Sender.completeLegacyCall(c, e); err != nil {
-		return "", replayError(id, err)
+		return nil, replayError(id, err)
 	}
 	if spec, ok := f.cfg.Sender.channel(e); ok && spec.File.Batch > 0 {
-		warning = "the service gets only the batch that failed, without the file's metadata and batch position"
+		warning = onlyFailedBatch.New()
 	} else if ok && spec.Transport == "file" && spec.Body == "none" {
-		warning = "the channel passes no content, and the file is now in the failed folder, so the service cannot read it at its original path"
+		warning = fileMoved.New()
 	}
 	run(ctx, c, f.cfg.Sender.setCallInput(c, e, e.Input))
 	return warning, nil

@@ -13,7 +13,13 @@ import (
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var responseWasLost = message.Template{
+	Code: "resend_response_lost",
+	Text: "its request to {connection} got no response, but may have arrived; check there, because a resend repeats it",
+}
 
 // The values of [messageapi.Resend.Version]: call the service's current code, or the code that first
 // processed the message.
@@ -159,7 +165,7 @@ func (f *Manager) wasRetried(ctx context.Context, m messageapi.Message) bool {
 
 // checkRepeats returns what a resend of m may do a second time, and marks out accordingly. After an error,
 // m must not be resent.
-func (f *Manager) checkRepeats(ctx context.Context, m messageapi.Message, req actionRequest, out *messageapi.Resent) ([]string, error) {
+func (f *Manager) checkRepeats(ctx context.Context, m messageapi.Message, req actionRequest, out *messageapi.Resent) (message.List, error) {
 	warnings, err := f.checkRestored(ctx, m, req, out)
 	if err != nil {
 		return nil, err
@@ -169,21 +175,19 @@ func (f *Manager) checkRepeats(ctx context.Context, m messageapi.Message, req ac
 		if err != nil {
 			return nil, err
 		}
-		if warning != "" {
-			warnings = append(warnings, warning)
-		}
+		warnings.Add(warning)
 	}
 	if m.Diagnosis.Is(base.CauseResponseLost) {
 		out.MayRepeat = true
-		warnings = append(warnings, "its request to "+m.Diagnosis.Params["connection"]+" got no response, but may have arrived; check there, because a resend repeats it")
+		warnings.Add(responseWasLost.New("connection", m.Diagnosis.Params["connection"]))
 	}
 	if f.cfg.CheckResend == nil {
 		return warnings, nil
 	}
 	warning, err := f.cfg.CheckResend(ctx, m, req.Bulk)
-	if warning == "" {
+	if warning == nil {
 		return warnings, err
 	}
 	out.MayRepeat = true
-	return append(warnings, warning), err
+	return append(warnings, *warning), err
 }

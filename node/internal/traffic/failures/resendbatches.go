@@ -8,7 +8,10 @@ import (
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var stillProcessing = message.Template{Code: "resend_processing", Text: "the file is still being processed"}
 
 // batchResendWait is how long a resend request waits for the result if the message is a file that is processed
 // in batches. After that, the resend continues in the background.
@@ -50,6 +53,6 @@ func resendInBackground(ctx context.Context, run func(context.Context, *messagea
 	case <-ctx.Done():
 	}
 	out.Outcome = messageapi.OutcomeProcessing
-	out.Warning = "the file is still being processed; signalbox status shows its progress, and signalbox messages its outcome"
+	out.SetWarnings(message.List{*stillProcessing.New().Extended("; signalbox status shows its progress, and signalbox messages its outcome")})
 	return nil
 }

@@ -2,22 +2,20 @@ package failures
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/odb/message"
 )
 
-// restoredWarning is returned by a dry run for a message that a resend holds back until the operator sends it anyway.
-const restoredWarning = "it predates the restore, and may have been delivered after the backup"
-
-var errRestored = errors.New(restoredWarning + "; check the receiver, then discard it or send it anyway")
+// predatesRestore applies to a message that a resend holds back until the operator sends it anyway.
+var predatesRestore = message.Template{Code: "resend_restored", Text: "it predates the restore, and may have been delivered after the backup"}
 
 // checkRestored holds back an unresolved message whose later resends and progress a restore may have lost, and marks
 // out accordingly. Any service can have an effect that must not repeat.
-func (f *Manager) checkRestored(ctx context.Context, m messageapi.Message, req actionRequest, out *messageapi.Resent) (warnings []string, _ error) {
+func (f *Manager) checkRestored(ctx context.Context, m messageapi.Message, req actionRequest, out *messageapi.Resent) (message.List, error) {
 	if f.cfg.RestoredAt == nil || out.Resolved {
 		return nil, nil
 	}
@@ -34,9 +32,9 @@ func (f *Manager) checkRestored(ctx context.Context, m messageapi.Message, req a
 	out.Restored = out.Held || req.DryRun // once it is sent anyway, only newer values can hold it back
 	switch {
 	case req.DryRun:
-		return []string{restoredWarning}, nil
+		return message.List{*predatesRestore.New()}, nil
 	case out.Held:
-		return nil, errRestored
+		return nil, predatesRestore.New().Extended("; check the receiver, then discard it or send it anyway")
 	}
 	return nil, nil
 }

@@ -17,6 +17,15 @@ import (
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	receiptUnconfirmed = message.Template{
+		Code: "resend_receipt_unconfirmed",
+		Text: "a receiver has not confirmed its mail or HL7 message, so it may lack it; check there, then settle or release the unknown outcome",
+	}
+	sourceMayRepeat = message.Template{Code: "resend_source_may_repeat", Text: "its source may deliver it again"}
 )
 
 // Invoker calls services; *service.Invoker implements it.
@@ -73,7 +82,7 @@ type resend struct {
 	deliver      Deliver      // set for a dead letter
 	callErr      trace.Fault  // the error of the last call
 	responseLost string       // see [connector.Failure.ResponseLost]
-	warnings     []string
+	warnings     message.List
 
 	correction *trace.Correction // nil unless the input was edited
 
@@ -83,10 +92,6 @@ type resend struct {
 
 	beforeSend func(context.Context) error // see [resumable.Resend.BeforeSend]
 }
-
-// unconfirmedWarning is returned if a resend has succeeded although the outcome of one of its deliveries is unknown.
-const unconfirmedWarning = "a receiver has not confirmed its mail or HL7 message, so it may lack it; " +
-	"check there, then settle or release the unknown outcome that signalbox todo lists"
 
 // usesPGP reports whether the channel of t decrypts or verifies its files. A stored or edited input
 // would then reach the service without those checks.
@@ -128,7 +133,7 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 		r.reportOutdated(request, out)
 		r.unconfirmed = request.Unconfirmed.Load()
 		if r.unconfirmed && out.Outcome == messageapi.OutcomeDone {
-			r.warnings = append(r.warnings, unconfirmedWarning)
+			r.warnings.Add(receiptUnconfirmed.New().Extended(" that signalbox todo lists"))
 		}
 		if err != nil {
 			r.callErr = service.AsError(err).Fault()
@@ -145,7 +150,7 @@ func (s *Sender) send(ctx context.Context, r *resend, originalVersion bool, out 
 	}
 	err := s.Sources().Resend(ctx, r.call, editedBody, run)
 	if err != nil && called {
-		r.warnings = append(r.warnings, fmt.Sprintf("its source may deliver it again: %v", err))
+		r.warnings.Add(sourceMayRepeat.New().Extended(": %v", err))
 		return nil
 	}
 	return err
@@ -185,11 +190,11 @@ func (s *Sender) invoke(ctx context.Context, invoker Invoker, r *resend, request
 // if the service returned no error.
 func setResendResult(out *messageapi.Resent, c *service.Call, err error) {
 	out.Service, out.Outcome, out.Error, out.Status = c.Service, messageapi.OutcomeDone, "", cmp.Or(c.Reply.Status, http.StatusOK)
-	out.Rejection = c.Rejection()
+	out.Rejection, out.Diagnosis = c.Rejection(), nil
 	switch {
 	case err != nil:
 		f := service.AsError(err).Fault()
-		out.Status, out.Error = f.Status, f.Message
+		out.Status, out.Error, out.Diagnosis = f.Status, f.Message, f.Cause
 	case out.Status >= http.StatusBadRequest:
 		out.Error = fmt.Sprintf("the service responded with status %d", out.Status)
 	default:

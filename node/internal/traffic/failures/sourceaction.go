@@ -13,7 +13,10 @@ import (
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/odb/message"
 )
+
+var consumerSilent = message.Template{Code: "resend_consumer_silent", Text: "{name}, which consumes the channel, did not respond"}
 
 // A channel with a single consumer has its source open on one node, which need not be the node
 // that recorded a failure. The recording node then forwards these actions to the consuming node.
@@ -63,6 +66,7 @@ type sourceResult struct {
 	Resent   messageapi.Resent `json:"resent,omitzero"`
 	Content  []byte            `json:"content,omitempty"`
 	Warnings []string          `json:"warnings,omitempty"`
+	Notices  message.List      `json:"notices,omitempty"` // the warnings with their causes; the previous release sends none
 
 	SkipsOutdated bool `json:"skips_outdated,omitempty"` // see [resendResponse]
 }
@@ -129,13 +133,17 @@ func (f *Manager) send(ctx context.Context, r *resend, originalVersion bool, out
 	}
 	var result sourceResult
 	if err := f.cfg.Nodes.Ask(ctx, *r.consumerNode, sourcePath, req, &result); err != nil {
-		r.warnings = append(r.warnings, fmt.Sprintf("%s, which consumes the channel, did not respond: %v", r.consumerNode.Name, err))
+		r.warnings.Add(consumerSilent.New("name", r.consumerNode.Name).Extended(": %v", err))
 		return nil // the service may have been called, and out refers to the trace
 	}
-	r.warnings = append(r.warnings, result.Warnings...)
+	r.warnings = append(r.warnings, result.Notices...)
+	for _, text := range result.Warnings[min(len(result.Notices), len(result.Warnings)):] {
+		r.warnings.Add(&message.Notice{Text: text})
+	}
 	if result.Error == "" {
 		out.Service, out.Outcome, out.Status, out.Error = result.Resent.Service, result.Resent.Outcome, result.Resent.Status, result.Resent.Error
 		out.Outdated, out.MayBeOutdated, out.Held = result.Resent.Outdated, result.Resent.MayBeOutdated, result.Resent.Held
+		out.Rejection, out.Diagnosis = result.Resent.Rejection, result.Resent.Diagnosis
 	}
 	return result.err()
 }
@@ -163,7 +171,7 @@ func (f *Manager) localSourceAction(ctx context.Context, req sourceRequest) (res
 			call: &service.Call{CID: req.CID, Service: req.Service, Channel: req.Transport, Message: &service.Message{ID: req.MessageID, Source: req.Channel, Attempt: 1, Time: req.Time}},
 		}
 		err = f.cfg.Sender.send(context.WithoutCancel(ctx), r, req.Version != "", &result.Resent)
-		result.Warnings, result.SkipsOutdated = r.warnings, req.SkipOutdated
+		result.Warnings, result.Notices, result.SkipsOutdated = r.warnings.Texts(), r.warnings, req.SkipOutdated
 	default:
 		err = fmt.Errorf("unknown action %.40q", req.Action)
 	}

@@ -3,10 +3,15 @@ package failures
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	sourceRetains = message.Template{Code: "discard_source_retains", Text: "channel {name} is disabled or deleted, so its source still has the failed message"}
+	storedCopy    = message.Template{Code: "resend_stored_copy", Text: "its source no longer has it, so the service gets the stored copy"}
 )
 
 // sourceMessage is the [holder] of a message that a channel consumed from another system, such as a folder. That
@@ -28,26 +33,27 @@ func (h sourceMessage) discard(ctx context.Context, req actionRequest) messageap
 	ctx = context.WithoutCancel(ctx)
 	_, unlock, err := h.lock("")
 	defer unlock()
-	removed, warning := false, ""
+	var removed bool
+	var warning *message.Notice
 	if err == nil && h.t.Message.State != messageapi.MessageDone {
 		removed, warning, err = h.remove(ctx)
 	}
 	if err == nil {
-		err = h.saveDiscard(ctx, req, removed, removed || warning != "")
+		err = h.saveDiscard(ctx, req, removed, removed || warning != nil)
 	}
 	return discardResult(h.t.Service, warning, err)
 }
 
 // remove deletes the message from its source. The warning says that the source cannot be asked anymore.
-func (h sourceMessage) remove(ctx context.Context) (removed bool, warning string, err error) {
+func (h sourceMessage) remove(ctx context.Context) (removed bool, warning *message.Notice, err error) {
 	removed, err = h.f.discardFromSource(ctx, h.t)
 	if err == nil || errors.Is(err, errors.ErrUnsupported) {
-		return removed, "", nil
+		return removed, nil, nil
 	}
 	if spec, ok := h.f.cfg.Sender.channel(h.t); ok && spec.Enabled {
-		return false, "", err
+		return false, nil, err
 	}
-	return removed, fmt.Sprintf("channel %s is disabled or deleted, so its source still has the failed message", h.t.Channel), nil
+	return removed, sourceRetains.New("name", h.t.Channel), nil
 }
 
 // prepare prefers the source's copy to that of the log.
@@ -68,7 +74,7 @@ func (h sourceMessage) prepare(ctx context.Context, r *resend) (err error) {
 	case len(t.Input) == 0 || string(t.Input) == "null" || !t.HasMetadata(): // without an input the service reads the source
 		return errors.New("its source no longer has it, and no complete copy is stored; to repeat a file, copy it into the watched folder again")
 	default:
-		r.warnings = append(r.warnings, "its source no longer has it, so the service gets the stored copy")
+		r.warnings.Add(storedCopy.New())
 	}
 	return h.storedAttempt.prepare(ctx, r)
 }

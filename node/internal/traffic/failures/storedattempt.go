@@ -11,7 +11,10 @@ import (
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/odb/message"
 )
+
+var alreadyResolved = message.Template{Code: "resend_resolved", Text: "{details}; a resend calls the service again"}
 
 var (
 	errBusy     = errors.New("another request is resending or discarding it; check its state when that has finished")
@@ -38,7 +41,7 @@ func (h storedAttempt) discard(ctx context.Context, req actionRequest) messageap
 	if err == nil {
 		err = h.saveDiscard(context.WithoutCancel(ctx), req, false, false)
 	}
-	return discardResult(h.t.Service, "", err)
+	return discardResult(h.t.Service, nil, err)
 }
 
 // prepare checks that the stored copy is complete.
@@ -53,9 +56,7 @@ func (h storedAttempt) prepare(_ context.Context, r *resend) error {
 		return err
 	}
 	warning, err := h.f.cfg.Sender.completeLegacyCall(r.call, h.t)
-	if warning != "" {
-		r.warnings = append(r.warnings, warning)
-	}
+	r.warnings.Add(warning)
 	return err
 }
 
@@ -110,7 +111,8 @@ func (f *Manager) resendLocked(ctx context.Context, t *messagelog.Entry, req act
 	}
 	r.warnings = append(r.warnings, f.laterMessageWarnings(ctx, t.Message, req, out)...)
 	r.skipOutdated, r.replay = req.SkipOutdated, req.Replay
-	r.correction, out.Warning = correction, strings.Join(r.warnings, "; ")
+	r.correction = correction
+	out.SetWarnings(r.warnings)
 	if req.DryRun {
 		out.Outcome = messageapi.OutcomeWaiting
 		return nil
@@ -124,7 +126,7 @@ func (f *Manager) resendLocked(ctx context.Context, t *messagelog.Entry, req act
 	if err = f.send(ctx, r, req.Version == versionOriginal, out); err != nil {
 		out.CID, out.Error = "", err.Error() // frees the key
 	}
-	out.Warning = strings.Join(r.warnings, "; ")
+	out.SetWarnings(r.warnings)
 	if err := f.log.SaveAction(ctx, t, req.action(*out)); err != nil {
 		f.cfg.Log.WarnContext(ctx, "cannot record outcome of resent message", "cid", out.CID, "error", err)
 	}
@@ -138,7 +140,7 @@ func prepareResend(ctx context.Context, t *messagelog.Entry, prepare prepareFunc
 		return r, messagelog.ErrNoDeadLetter
 	}
 	if reason := skipReason(t); reason != "" {
-		r.warnings = append(r.warnings, reason+"; a resend calls the service again")
+		r.warnings.Add(alreadyResolved.New("details", reason))
 	}
 	return r, prepare(ctx, r)
 }

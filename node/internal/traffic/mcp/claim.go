@@ -3,7 +3,6 @@ package mcp
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"signalbox.internal/node/api/base"
@@ -92,7 +91,7 @@ func ClaimRules(checkOutput func(service string, result []byte) error) outcomes.
 				return errors.New("the result of a tool call can have at most 512 KiB")
 			}
 			if err := checkOutput(name, result); err != nil {
-				return fmt.Errorf("the result violates the service's output type (%w), so the agent could not read it; correct it, or give null as the result", err)
+				return outcomes.ResultMismatch.New("reason", err.Error())
 			}
 			return nil
 		},

@@ -136,7 +136,7 @@ func (m *Manager) runOnce(ctx context.Context, op *operation, call *service.Call
 	m.metrics.observe(c, time.Since(start), e, len(raw), result)
 	fault := faultOf(e)
 	if isResponseLost(call, op.name, raw, e) {
-		fault.Cause = base.CauseResponseLost
+		fault.Cause = base.NewCause(base.CauseResponseLost)
 	}
 	call.Exchange.End(span, fault)
 	recordOutage(call, name, err)
@@ -190,11 +190,9 @@ func oneOf(types []string) string {
 // allowsType reports whether types contains the connection type typ. A nil list allows every type.
 func allowsType(types []string, typ string) bool { return types == nil || slices.Contains(types, typ) }
 
-// faultOf returns the fault of a failed operation, with the code of its cause.
+// faultOf returns the fault of a failed operation, with its cause.
 func faultOf(e *service.Error) trace.Fault {
 	fault := e.Fault()
-	if cause := connector.Classify(e); cause != nil {
-		fault.Cause = cause.Code
-	}
+	fault.Cause = connector.Classify(e)
 	return fault
 }

@@ -7,6 +7,18 @@ import (
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	notStored = message.Template{
+		Code: "publish_not_stored",
+		Text: "the message was not stored because the ODB is unavailable, overloaded or not writable; try again later",
+	}
+	notConfirmed = message.Template{
+		Code: "publish_unconfirmed",
+		Text: "the ODB did not confirm the message, so it may or may not have been stored; publish it again with the same id",
+	}
 )
 
 // Error codes of a failed publish call. All have HTTP status 503.
@@ -39,14 +51,15 @@ func tooLargeError(what string, size, limit int) *service.Error {
 // unavailableError returns the error for a message that was not stored because the ODB is unavailable. The
 // error text omits the cause, which can contain host names.
 func unavailableError(cause error) *service.Error {
-	e := notStoredError(http.StatusServiceUnavailable, CodeUnavailable, "the message was not stored because the ODB is unavailable, overloaded or not writable; try again later")
-	e.Cause = cause
+	n := notStored.New()
+	e := notStoredError(http.StatusServiceUnavailable, CodeUnavailable, "%s", n.Text)
+	e.Cause, e.Diagnosis = cause, n.Cause
 	return e
 }
 
 // outcomeUnknownError returns the error for a message that the ODB may or may not have stored.
 func outcomeUnknownError(cause error) *service.Error {
-	e := service.Errorf(http.StatusServiceUnavailable, CodeOutcomeUnknown, "the ODB did not confirm the message, so it may or may not have been stored; publish it again with the same id")
+	e := service.ErrorWith(http.StatusServiceUnavailable, CodeOutcomeUnknown, notConfirmed.New())
 	e.Details, e.Cause = map[string]any{"outcome": "unknown"}, cause
 	return e
 }

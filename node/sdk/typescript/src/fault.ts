@@ -14,6 +14,8 @@ interface Fault {
   cause?: number | undefined;
   stack?: string;
   causes?: string[];
+  /** It has a class other than Error, such as TypeError, so its text is not written for users. */
+  named?: boolean;
   /** It is the reason of a promise rejection without a handler. */
   unhandled?: true | undefined;
 }
@@ -50,6 +52,7 @@ function faultOf(error: unknown): Fault {
   if (error instanceof Error) {
     fault.stack = cut(error.stack ?? "", limits.stack);
     fault.causes = causes(error);
+    fault.named = kind === "internal" && error.name !== "Error";
   }
   if (kind === "service" && error instanceof ServiceError) {
     fault.code = cut(error.code, limits.text);

@@ -60,7 +60,7 @@ function Form({ start, faults = new Map() }: { start: unknown; faults?: FormCont
 }
 
 it('replaces the upload with the hosts, and names the ports', async () => {
-  await render(<Form start={{}} faults={new Map([['/key', ['key is required']]])} />)
+  await render(<Form start={{}} faults={new Map([['/key', [{ message: 'key is required', cause: { code: 'setting_required' } }]]])} />)
   expect(document.querySelector('[data-pointer="/key"]')).not.toBeNull()
   await click('input[value="automatic"]')
   expect(document.querySelector('[data-pointer="/key"]')).toBeNull()

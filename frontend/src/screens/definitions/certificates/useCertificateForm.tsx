@@ -60,7 +60,7 @@ export function useCertificateForm(cluster: string, kind: string, { fields, form
   })
   // Without hosts, the server asks for the hidden upload.
   const lacksHosts = hidesUpload && form.faults.has('/key')
-  const faults = lacksHosts ? new Map([...form.faults, ['/acme/hosts', [t('certificate.auto.needsHosts')]]]) : form.faults
+  const faults = lacksHosts ? new Map([...form.faults, ['/acme/hosts', [{ message: t('certificate.auto.needsHosts') }]]]) : form.faults
   const after = { ...form.after, '/acme/hosts': <Ports cluster={cluster} />, '/acme/accept_terms': <Terms /> }
   return { fields: shown, form: { ...form, faults, after }, sourceChoice }
 }

@@ -9,8 +9,8 @@ import { useConsent } from '../../../shared/health/consent'
 import { ConsentWaiting } from '../../../shared/health/ConsentDialog'
 import { Explained } from '../../../shared/ui/Cause'
 import { Dialog } from '../../../shared/ui/Dialog'
+import { faultSentence } from '../../../shared/ui/faults'
 import { notify } from '../../../shared/ui/notice'
-import { readable } from '../../../shared/ui/readable'
 import { Failed } from '../../../shared/ui/states'
 import { useUnsaved } from '../../../shared/ui/unsaved'
 import { t } from '../../../text'
@@ -55,7 +55,7 @@ export default function MailboxDialog({ cluster, provider, type, onSaved, onClos
   const problem = connect.error ? problemOf(connect.error) : undefined
   const faultAt = (name: string): string | undefined => {
     const fault = problem?.errors?.find((one): boolean => one.pointer === `/${name}`)
-    return fault && readable(fault.message)
+    return fault && faultSentence(fault)
   }
   const testFailed = connect.data?.state === 'test_failed'
   return (

@@ -26,7 +26,7 @@ export function receiverProblems({ model, definitions }: Pick<Draft, 'model' | '
     const problem = (field: string, message: string) => [{ at: `targets.${i}.connection.${field}`, code: '', message }]
     const network = networkOf(host)
     if (type !== 'tcp') return []
-    if (!/^([\w.-]+|[\da-f]*:[\da-f]*:[\da-f:.]*)$/i.test(host)) return problem('host', t('fault.host'))
+    if (!/^([\w.-]+|[\da-f]*:[\da-f]*:[\da-f:.]*)$/i.test(host)) return problem('host', t('cause.setting_host'))
     if (!port) return problem('port', t('builder.hl7.port.missing'))
     const error = allowError(allow, network, 'builder.hl7.allow')
     return error ? problem('allow', error) : []

@@ -37,7 +37,7 @@ const hidden = new Set([
 const generatedDefaults = new Set(['timeout', 'max_body', 'retries', 'method'])
 
 /** The errors of the fields that a form shows, by pointer. */
-function useFaults(owner: string, pointers: readonly string[]): Map<string, string[]> {
+function useFaults(owner: string, pointers: readonly string[]): FormContext['faults'] {
   const { problems, claim } = useEditing()
   const pointerOf = (at: string) => at.slice(owner.length).replaceAll('.', '/')
   const own = problems.filter(({ at, warning }) => !warning && isWithin(at, owner) && pointers.includes(pointerOf(at)))
@@ -46,7 +46,7 @@ function useFaults(owner: string, pointers: readonly string[]): Map<string, stri
     const releases = locations.split('\n').filter(Boolean).map(claim)
     return () => releases.forEach((release) => release())
   }, [claim, locations])
-  return new Map(own.map((one) => [pointerOf(one.at), [problemText(one)]]))
+  return new Map(own.map((one) => [pointerOf(one.at), [one.cause ? one : { message: problemText(one) }]]))
 }
 
 /** The fields that are shown at once, or else the others. */

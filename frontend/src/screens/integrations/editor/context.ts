@@ -1,6 +1,7 @@
 import { createContext, useContext, useLayoutEffect } from 'react'
 import { getAt, type Path } from '../../../api/pointer'
 import type { Cluster, Definition, IntegrationGallery, IntegrationProblem, IntegrationSourceField } from '../../../api/types'
+import { causeText } from '../../../shared/ui/Cause'
 import { type Key, optionalText, t } from '../../../text'
 import type { Draft } from './draft'
 
@@ -35,9 +36,9 @@ export function useEditing(): Editing {
 
 export const isWithin = (at: string, parent: string): boolean => at === parent || at.startsWith(`${parent}.`)
 
-export function problemText({ code, args, message }: IntegrationProblem): string {
+export function problemText({ code, args, message, cause }: IntegrationProblem): string {
   const key = `builder.problem.${code}`
-  return optionalText(key) === undefined ? message : t(key as Key, args)
+  return causeText(cause) ?? (optionalText(key) === undefined ? message : t(key as Key, args))
 }
 
 const characters = new Map([[',', 'comma'], [';', 'semicolon'], ['\t', 'tab'], ['|', 'bar']])

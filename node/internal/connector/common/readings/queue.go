@@ -12,7 +12,10 @@ import (
 
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var readingsBody = message.Template{Code: "readings_body", Text: "must be auto or json, because readings are JSON objects"}
 
 // Queue is a producer's access to its channel's [Buffer]. As a [connector.Source], it reads that buffer.
 type Queue struct {
@@ -47,7 +50,7 @@ func Start(ctx context.Context, channel connector.Subscription, log *slog.Logger
 // ValidateBody requires a body setting that accepts the JSON of a reading.
 func ValidateBody(f *odb.Faults, spec *odb.ChannelSpec) {
 	if spec.Body != "auto" && spec.Body != "json" {
-		f.Add("/body", "must be auto or json, because readings are JSON objects")
+		f.Report("/body", readingsBody.New())
 	}
 }
 

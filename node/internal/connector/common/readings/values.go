@@ -13,7 +13,10 @@ import (
 	"strings"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var readingsValueUnknown = message.Template{Code: "readings_value_unknown", Text: "the channel reads no value named {name}; correct the name or remove the entry"}
 
 // Values applies a channel's readings.values. It calculates with the decimal form of each number,
 // so 217 × 0.1 is 21.7. A value is anything that can be encoded as JSON.
@@ -23,10 +26,10 @@ type Values map[string]odb.ValueRules
 func ValidateValues(f *odb.Faults, spec *odb.ChannelSpec, names map[string]string) {
 	for _, name := range slices.Sorted(maps.Keys(spec.Readings.Values)) {
 		if _, ok := names[name]; !ok {
-			f.Add(ValuePointer(name), "the channel reads no value named %q; correct the name or remove the entry", name)
+			f.Report(ValuePointer(name), readingsValueUnknown.New("name", strconv.Quote(name)))
 		}
 		if _, err := MarkersOf(spec.Readings.Values[name].Missing); err != nil {
-			f.Add(ValuePointer(name)+"/missing", "%v", err)
+			f.Report(ValuePointer(name)+"/missing", message.Of(err))
 		}
 	}
 }

@@ -2,6 +2,7 @@ package accessadmin
 
 import (
 	"context"
+	"strconv"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -13,7 +14,11 @@ import (
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/invalid"
+	"signalbox.internal/odb/message"
 )
+
+var tokenRoleTooHigh = message.Template{Code: "token_role_too_high", Text: "role {role} exceeds the account's role {have}"}
 
 // The limits of a token.
 const (
@@ -74,16 +79,16 @@ func checkToken(in accessapi.CreateToken, most odb.Role) error {
 	var faults odb.Faults
 	checkRole(in.Role, &faults)
 	if in.Role.Level() > 0 && !most.Includes(in.Role) {
-		faults.Add("/role", "role %s exceeds the account's role %s", in.Role, most)
+		faults.Report("/role", tokenRoleTooHigh.New("role", string(in.Role), "have", string(most)))
 	}
 	switch {
 	case in.NoExpiry && in.TTLSeconds != 0:
-		faults.Add("/no_expiry", "cannot be combined with ttl_seconds")
+		faults.Report("/no_expiry", invalid.Combined.New("other", "ttl_seconds"))
 	case !in.NoExpiry && (in.TTLSeconds < 1 || in.TTLSeconds > int64(longestTTL/time.Second)):
 		faults.Add("/ttl_seconds", "%d is out of range; use 1 to %d, or set no_expiry", in.TTLSeconds, int64(longestTTL/time.Second))
 	}
 	if utf8.RuneCountInString(in.Note) > maxNote {
-		faults.Add("/note", "must be at most %d characters", maxNote)
+		faults.Report("/note", invalid.MaxLength.New("max", strconv.Itoa(maxNote)))
 	}
 	return faults.Err("create token", "")
 }

@@ -1,6 +1,7 @@
 package accessadmin
 
 import (
+	"strconv"
 	"strings"
 
 	"signalbox.internal/node/api"
@@ -9,7 +10,10 @@ import (
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var accountNameReserved = message.Template{Code: "account_name_reserved", Text: "the name {name} is reserved for Signalbox itself in the change log; choose another"}
 
 func accountOf(a odb.Account, l odb.Lockout) accessapi.Account {
 	out := accessapi.Account{Name: a.Name, Role: a.Role, HasPassword: a.Password != "", Disabled: a.Disabled, Created: a.Created}
@@ -78,10 +82,10 @@ func (h Handlers) createAccount(c *endpoint.Call, req wire.Body[accessapi.Create
 
 func checkAccountName(name string, faults *odb.Faults) {
 	if err := odb.CheckName(name); err != nil {
-		faults.Add("/name", "%v", err)
+		faults.Report("/name", message.Of(err))
 	}
 	if reserved(name) {
-		faults.Add("/name", "the name %q is reserved for Signalbox itself in the change log; choose another", name)
+		faults.Report("/name", accountNameReserved.New("name", strconv.Quote(name)))
 	}
 }
 

@@ -58,7 +58,7 @@ func (h Handlers) save(c *endpoint.Call, t target, spec json.RawMessage) (defini
 		return definitionapi.Written{}, err
 	}
 	if err := odb.CheckName(t.name); err != nil {
-		return definitionapi.Written{}, odb.Faults{{Pointer: t.namePlace, Message: err.Error()}}.Err("save", t.kind)
+		return definitionapi.Written{}, odb.FaultAt(t.namePlace, err).Err("save", t.kind)
 	}
 	snap, err := c.Env.Newest(c.Context())
 	if err != nil {
@@ -112,7 +112,7 @@ func (h Handlers) renameDefinition(c *endpoint.Call, in definitionapi.RenameDefi
 		return definitionapi.Written{}, odb.Errorf(odb.Invalid, "rename", kind+"/"+name, "the name of a %s is set in its code; rename it there and redeploy", kind)
 	}
 	if err := odb.CheckName(to); err != nil {
-		return definitionapi.Written{}, odb.Faults{{Pointer: "/name", Message: err.Error()}}.Err("rename", kind+"/"+name)
+		return definitionapi.Written{}, odb.FaultAt("/name", err).Err("rename", kind+"/"+name)
 	}
 	snap, def, err := h.basis(c, kind, name, cond)
 	if err != nil {

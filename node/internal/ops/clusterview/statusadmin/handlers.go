@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/node/wire/pauseapi"
 	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/odb/message"
 )
 
 // Cluster reports the state of the cluster and its nodes.
@@ -42,8 +43,8 @@ type Handlers struct {
 	Pause func() *pauseapi.ClusterPause
 
 	// JobWarnings and IntegrationWarnings add to the warnings of the status.
-	JobWarnings         func(ctx context.Context) []string
-	IntegrationWarnings func(ctx context.Context) []string
+	JobWarnings         func(ctx context.Context) message.List
+	IntegrationWarnings func(ctx context.Context) message.List
 }
 
 // Routes returns the operations with their handlers. Package admin serves the OpenAPI document.

@@ -8,7 +8,6 @@ import (
 	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/health"
-	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/node/wire/healthapi"
@@ -16,6 +15,7 @@ import (
 	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/node/wire/timeseriesapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // health reports to a load balancer or a probe whether the node is serving, and nothing else.
@@ -38,9 +38,8 @@ func (h Handlers) Status(c *endpoint.Call, _ wire.None) (statusapi.Status, error
 	if !c.SeesServiceErrors() {
 		s.Health.Findings = restrictedFindings(s.Health.Findings)
 	}
-	s.Warnings = append(s.Warnings, h.JobWarnings(c.Context())...)
-	s.Warnings = append(s.Warnings, h.IntegrationWarnings(c.Context())...)
-	s.Warnings = append(s.Warnings, specwarnings.Stored(c.Env.Running())...)
+	warnings := slices.Concat(message.List(s.Notices), h.JobWarnings(c.Context()), h.IntegrationWarnings(c.Context()))
+	s.Warnings, s.Notices = warnings.Texts(), warnings
 	return s, nil
 }
 

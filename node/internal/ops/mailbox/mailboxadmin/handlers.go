@@ -17,7 +17,10 @@ import (
 	"signalbox.internal/node/wire/connectionapi"
 	"signalbox.internal/node/wire/mailboxapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var nameInUse = message.Template{Code: "name_in_use", Text: "is already in use"}
 
 // Tester opens and pings a connection that need not be saved.
 type Tester interface {
@@ -83,7 +86,7 @@ func (h Handlers) canonical(c *endpoint.Call, snap *odb.Snapshot, d mailbox.Defi
 	if invalid, ok := errors.AsType[*odb.Error](err); ok && len(invalid.Faults) > 0 {
 		var faults odb.Faults
 		for _, f := range invalid.Faults {
-			faults.Add(d.InputPointer(f.Pointer), "%s", f.Message)
+			faults.Report(d.InputPointer(f.Pointer), &message.Notice{Text: f.Message, Cause: f.Cause})
 		}
 		return d, faults.Err("connect the mailbox", "")
 	}
@@ -92,7 +95,7 @@ func (h Handlers) canonical(c *endpoint.Call, snap *odb.Snapshot, d mailbox.Defi
 	}
 	if now, exists := snap.Get(d.Kind, d.Name); exists && !bytes.Equal(now.Spec, d.Spec) && !isEarlierAttempt(snap, d) {
 		taken := endpoint.Reject(http.StatusConflict, api.CodeConflict, "%s %q already exists with other settings; edit it, or choose another name", d.Kind, d.Name)
-		taken.Errors = []odb.Fault{{Pointer: "/name", Message: "is already in use"}}
+		taken.Errors = odb.FaultAt("/name", nameInUse.New())
 		return d, taken
 	}
 	return d, nil

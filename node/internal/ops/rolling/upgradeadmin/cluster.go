@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/upgradeapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/invalid"
 )
 
 // The default and the range of the timeout for a member's step, in seconds.
@@ -98,7 +99,7 @@ func (h Handlers) beginClusterUpgrade(c *endpoint.Call, in wire.Body[upgradeapi.
 		faults.Add("/timeout_seconds", "%d is out of range; use %d to %d", seconds, minUpgradeStep, maxUpgradeStep)
 	}
 	if len(in.Body.Binaries) == 0 {
-		faults.Add("/binaries", "is required")
+		faults.Report("/binaries", invalid.Required.New())
 	}
 	if err := faults.Err("start upgrade", ""); err != nil {
 		return upgradeapi.ClusterUpgrade{}, err

@@ -28,6 +28,7 @@ type fault struct {
 	Cause   int             `json:"cause,omitempty"` // position in causes, from 1
 	Stack   string          `json:"stack,omitempty"`
 	Causes  []string        `json:"causes,omitempty"` // the chained exceptions
+	Named   bool            `json:"named,omitempty"`  // its class is neither Exception itself nor a ServiceError
 }
 
 // causes are the underlying errors of a call's failed operations. They are for the log only.
@@ -71,6 +72,10 @@ func (c *causes) raised(body []byte) *service.Error {
 	e := &service.Error{Code: service.CodeInternal, Status: http.StatusInternalServerError, Message: base.TextServiceFailed, Stack: f.Stack}
 	chain := append([]string{f.Message}, f.Causes...)
 	switch f.Kind {
+	case "internal":
+		if f.Named {
+			e.Diagnosis = base.NewCause(base.CauseException)
+		}
 	case "memory":
 		e.Code, e.Message = service.CodeMemory, "the service ran out of memory"
 	case "stack":

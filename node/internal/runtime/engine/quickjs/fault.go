@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/library"
 	"signalbox.internal/node/service"
 )
@@ -23,6 +24,7 @@ type fault struct {
 	Causes  []string        `json:"causes,omitempty"`
 
 	Unhandled bool `json:"unhandled,omitempty"` // it is the reason of a promise rejection without a handler
+	Named     bool `json:"named,omitempty"`     // its class is not Error itself
 }
 
 // unhandledPrefix starts the text of a fault that is Unhandled.
@@ -107,6 +109,9 @@ func (t *task) thrown(text string) *service.Error {
 	}
 	e := internal(cause)
 	e.Stack = t.module.mapper.stack(f.Stack)
+	if f.Named {
+		e.Diagnosis = base.NewCause(base.CauseException)
+	}
 	return e
 }
 
@@ -121,7 +126,7 @@ func (t *task) serviceError(f fault) *service.Error {
 	}
 	original := t.original(f)
 	if original.Code == e.Code {
-		e.Rejection, e.Public = original.Rejection, original.Public
+		e.Rejection, e.Public, e.Diagnosis = original.Rejection, original.Public, original.Diagnosis
 	}
 	if e.Cause = original.Cause; e.Cause == nil && len(f.Causes) > 0 {
 		e.Cause = errors.New(strings.Join(f.Causes, "; caused by "))

@@ -128,10 +128,11 @@ type caused struct {
 // Error implements error.
 func (c *caused) Error() string { return c.error.Error() }
 
-// remember retains the cause and the rejection of an error while the script has it, in case it does not handle it.
+// remember retains the cause, the rejection and the diagnosis of an error while the script has it, in case it does not handle it.
 func (t *task) remember(err error) error {
 	e := service.AsError(err)
-	if e.Cause == nil && e.Rejection == nil || len(t.causes) == maxCauses {
+	hasParts := e.Cause != nil || e.Rejection != nil || e.Diagnosis != nil
+	if !hasParts || len(t.causes) == maxCauses {
 		return e
 	}
 	t.causes = append(t.causes, e)

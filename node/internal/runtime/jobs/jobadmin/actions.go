@@ -3,6 +3,7 @@ package jobadmin
 import (
 	"bytes"
 	"net/http"
+	"strconv"
 	"time"
 
 	"signalbox.internal/node/api"
@@ -10,7 +11,15 @@ import (
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/jobapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/scheduler/outlook"
+)
+
+var (
+	timeInPast      = message.Template{Code: "time_in_past", Text: "{at} is in the past"}
+	backfillOrder   = message.Template{Code: "backfill_order", Text: "must be after from"}
+	backfillFuture  = message.Template{Code: "backfill_future", Text: "must not be in the future; a backfill covers past times only"}
+	backfillTooLong = message.Template{Code: "backfill_too_long", Text: "the range contains {count} runs; at most {max} can be scheduled at once"}
 )
 
 // runJob has a job called now.
@@ -43,7 +52,7 @@ func (h *Handlers) readPause(c *endpoint.Call, in jobapi.PauseJobs) (odb.JobStat
 	}
 	var faults odb.Faults
 	if !in.Until.IsZero() && !in.Until.After(h.Env.Now()) {
-		faults.Add("/until", "%s is in the past", in.Until.UTC().Format(time.RFC3339))
+		faults.Report("/until", timeInPast.New("at", in.Until.UTC().Format(time.RFC3339)))
 	}
 	return odb.JobState{Paused: true, Until: in.Until, By: c.Caller.Account, Why: why}, faults.Err("pause", "")
 }
@@ -121,12 +130,12 @@ func (h *Handlers) backfill(c *endpoint.Call, in wire.NameAndBody[jobapi.Backfil
 	var faults odb.Faults
 	switch now := h.Env.Now(); {
 	case !in.Body.From.Before(in.Body.To):
-		faults.Add("/to", "must be after from")
+		faults.Report("/to", backfillOrder.New())
 	case in.Body.To.After(now):
-		faults.Add("/to", "must not be in the future; a backfill covers past times only")
+		faults.Report("/to", backfillFuture.New())
 	default:
 		if n := j.Count(in.Body.From, in.Body.To); n > odb.MaxAskedRuns {
-			faults.Add("/from", "the range contains %d runs; at most %d can be scheduled at once", n, odb.MaxAskedRuns)
+			faults.Report("/from", backfillTooLong.New("count", strconv.Itoa(n), "max", strconv.Itoa(odb.MaxAskedRuns)))
 		}
 	}
 	if err := faults.Err("backfill", j.Name); err != nil {

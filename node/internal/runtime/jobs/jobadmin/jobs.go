@@ -123,7 +123,7 @@ const (
 func (h *Handlers) JobOf(j *outlook.Job, states outlook.States, open []odb.Run, now time.Time) jobapi.Job {
 	out := jobapi.Job{
 		Job: j.Name, ID: j.ID, Service: j.Spec.Service, When: j.When(), Zone: j.Spec.Zone, State: jobWaiting,
-		Failures: states[j.ID].Failures, Text: j.Spec.Description, Warning: j.Spec.Warning(),
+		Failures: states[j.ID].Failures, Text: j.Spec.Description, Warning: j.Spec.Warning(), Notices: noticesOf(j.Spec),
 	}
 	for _, r := range open {
 		switch {
@@ -172,7 +172,7 @@ func calls(list []outlook.Call) api.List[jobapi.Planned] {
 	for _, one := range list {
 		out.Items = append(out.Items, jobapi.Planned{
 			Job: one.Job.Name, Planned: one.At, Local: one.At.In(one.Job.Zone()).Format("2006-01-02 15:04:05 -07:00"), Note: one.Job.Note(one.At),
-			Warning: one.Job.Spec.Warning(),
+			Warning: one.Job.Spec.Warning(), Notices: noticesOf(one.Job.Spec),
 		})
 	}
 	return out

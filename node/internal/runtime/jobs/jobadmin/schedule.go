@@ -89,11 +89,10 @@ func (h *Handlers) previewJob(c *endpoint.Call, in wire.Body[jobapi.PreviewJob])
 		return jobapi.JobPreview{}, err
 	}
 	j := outlook.NewJob(odb.Definition{Kind: "job"}, spec.(*odb.JobSpec), snap) //nolint:errcheck // of that kind
-	if warning := j.Spec.Warning(); warning != "" {
-		out.Warnings = []string{warning}
-	}
+	notices := noticesOf(j.Spec)
+	out.Warnings, out.Notices = notices.Texts(), notices
 	for _, f := range j.Faults {
-		out.Faults.Add("/"+f.Field, "%s", f.Text)
+		out.Faults.Report("/"+f.Field, &f.Notice)
 	}
 	if _, reason := timetable.AmbiguousWeekdays(j.Spec.Cron); reason != "" {
 		out.Faults.Add("/cron", "%s", reason)

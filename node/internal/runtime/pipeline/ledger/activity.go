@@ -173,6 +173,7 @@ func (l *Ledger) publish(a *attempt, state, failure string) {
 	a.published = integrationapi.Run{
 		ID: a.ID, State: state, CID: a.origin.CID, Node: l.cfg.Node, File: a.file, Started: a.Started.UTC(), Updated: l.cfg.Now().UTC(),
 		Counts: a.Counts, Error: failure, Invalid: a.invalid, Rejection: a.rejection, Missing: a.missing, NotRemoved: a.notRemoved,
+		Diagnosis: a.diagnosis, Keys: a.rejectedKeys,
 	}
 	if state == integrationapi.RunRunning {
 		a.published.Reread = a.reread

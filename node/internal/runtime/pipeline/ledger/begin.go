@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/platform/resumable"
 	"signalbox.internal/node/internal/runtime/outcomes"
@@ -33,15 +34,17 @@ type attempt struct {
 	onlyReads bool              // its progress is neither read nor stored
 	claim     *deadletter.Claim // of the rejected record that is its input, if any
 
-	earlier   map[string][]uint64 // the sorted marks of earlier attempts, by scope
-	met       map[uint64]bool     // the rejections that its input contains
-	missing   []string
-	invalid   []string        // see [integrationapi.Run.Invalid]
-	rejection *base.Rejection // see [integrationapi.Run.Rejection]
-	reread    int64           // see [integrationapi.Run.Reread]
-	passed    int             // see [attempt.pass]
-	indexed   bool            // it has reported business keys
-	ended     bool
+	earlier      map[string][]uint64 // the sorted marks of earlier attempts, by scope
+	met          map[uint64]bool     // the rejections that its input contains
+	missing      []string
+	invalid      []string          // see [integrationapi.Run.Invalid]
+	rejection    *base.Rejection   // see [integrationapi.Run.Rejection]
+	rejectedKeys []api.BusinessKey // see [integrationapi.Run.Keys]
+	diagnosis    *base.Cause       // see [integrationapi.Run.Diagnosis]
+	reread       int64             // see [integrationapi.Run.Reread]
+	passed       int               // see [attempt.pass]
+	indexed      bool              // it has reported business keys
+	ended        bool
 
 	canceled <-chan struct{} // of its call, as of the last commit
 

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/service"
@@ -222,11 +223,22 @@ func (l *Ledger) fail(ctx context.Context, a *attempt, e *store.End) {
 		l.noteChange(a, e.Missing, a.ID, l.sampleOf(a, e.Records))
 	}
 	a.invalid = l.citeInvalid(a, e.Records)
-	a.rejection = e.Rejection.Map(l.visibleReason)
+	a.rejection, a.diagnosis = e.Rejection.Map(l.visibleReason), e.Diagnosis.Map(l.visibleReason)
 	if len(e.Records) == 1 && strings.HasSuffix(e.Error, e.Records[0].Reason) { // the error states nothing else
 		a.rejection = deadletter.Letter{Record: l.describe(a, e.Records[0])}.RejectionOf()
+		a.rejectedKeys = l.citeKeys(a, e.Records[0])
 	}
 	l.publish(a, integrationapi.RunFailed, l.visibleReason(e.Error))
+}
+
+// citeKeys returns the first business keys of a record, as the message settings permit them.
+func (l *Ledger) citeKeys(a *attempt, r store.Rejection) (cited []api.BusinessKey) {
+	const most = 3
+	keys := l.cfg.Messages().VisibleKeys(a.origin.Channel, listKeys(r.Keys))
+	for _, key := range keys[:min(len(keys), most)] {
+		cited = append(cited, api.BusinessKey{Name: key.Name, Value: l.visibleReason(key.Value)})
+	}
+	return cited
 }
 
 // visibleReason returns a text of an error as it may be stored.

@@ -77,6 +77,7 @@ func awaitCommit(ctx context.Context, e *outcomes.Effect) error {
 func errUndecidedCommit(connection string, q *outcomes.Question) error {
 	e := service.Errorf(http.StatusFailedDependency, outcomes.CodeUnknown, "%s: %s, then settle or release the unknown outcome", connection, q.Warning.Text)
 	e.Details = map[string]any{"connection": connection, "outcome": "unknown"}
+	e.Diagnosis = q.Warning.Cause.With("connection", connection)
 	return e
 }
 

@@ -10,7 +10,16 @@ import (
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/textlimit"
+)
+
+var (
+	tooManyAbsent = message.Template{
+		Code: "mirror_rows_absent",
+		Text: "the input lacks {absent} of the {rows} rows of the table {table}, which exceeds max_removed; its records are written, but no row was removed",
+	}
+	mayBeIncomplete = message.Template{Code: "mirror_input_doubtful", Text: "the input lacks {absent} of the {rows} rows of the table {table}, and may be incomplete"}
 )
 
 const (
@@ -45,7 +54,7 @@ func (l *Ledger) checkRemoval(ctx context.Context, a *attempt, e evidence) (bool
 		return false, nil
 	case v.ask != nil:
 		a.control.NoteFinal()
-		return false, service.Errorf(http.StatusConflict, integrationapi.CodeRemovalUnconfirmed, "%s", describeQuestion(asked, v.ask.Doubt))
+		return false, service.ErrorWith(http.StatusConflict, integrationapi.CodeRemovalUnconfirmed, describeQuestion(asked, v.ask.Doubt))
 	}
 	if v.overtaken {
 		return false, service.Errorf(http.StatusServiceUnavailable, service.CodeBusy, "another run may have written the mirrored table meanwhile, so no rows were removed; the run will be retried")
@@ -86,11 +95,12 @@ func (l *Ledger) newQuestion(a *attempt, s *mirrorState, t store.AbsentRows, rea
 	return q
 }
 
-func describeQuestion(r integrationapi.Removal, doubt string) string {
-	if doubt != "" {
-		return fmt.Sprintf("the input lacks %d of the %d rows of the table %s, and may be incomplete (%s); its records are written, but no row was removed; check request.paging, and confirm or decline the removal in To do (signalbox todo)",
-			r.Absent, r.Rows, r.Table, textlimit.Bytes(doubt, maxExampleBytes))
+func describeQuestion(r integrationapi.Removal, doubt string) *message.Notice {
+	const advice = "confirm or decline the removal in To do (signalbox todo)"
+	params := []string{"absent", fmt.Sprint(r.Absent), "rows", fmt.Sprint(r.Rows), "table", r.Table}
+	if doubt == "" {
+		return tooManyAbsent.New(params...).Extended("; %s", advice)
 	}
-	return fmt.Sprintf("the input lacks %d of the %d rows of the table %s, which exceeds max_removed; its records are written, but no row was removed; confirm or decline the removal in To do (signalbox todo)",
-		r.Absent, r.Rows, r.Table)
+	return mayBeIncomplete.New(params...).Extended(" (%s); its records are written, but no row was removed; check request.paging, and %s",
+		textlimit.Bytes(doubt, maxExampleBytes), advice)
 }

@@ -7,21 +7,26 @@ import (
 
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	wasDelivered   = message.Template{Code: "held_equal_delivered", Text: "it was held back, because an identical request has since been delivered"}
+	mayBeDelivered = message.Template{Code: "held_equal_possible", Text: "it was held back, because its sender may have delivered it with an identical request"}
+	senderGaveUp   = message.Template{
+		Code: "sender_gave_up",
+		Text: "nothing was delivered, because the ODB was slow and the sender has given up; it may have repeated the request on another node",
+	}
 )
 
 // The resend of a synchronous request is held back if a retry by its sender has or may have delivered it.
-
-const (
-	wasDelivered   = "an identical request has since been delivered"
-	mayBeDelivered = "its sender may have delivered it with an identical request"
-)
 
 func isHeldBack(err error) bool {
 	return err != nil && service.AsError(err).Code == todoapi.CodeHeldBack
 }
 
 // hold returns the call's error, unless the operator has corrected the request or sends it anyway.
-func (a *attempt) hold(reason string) error {
+func (a *attempt) hold(reason message.Template) error {
 	switch {
 	case a.isCorrected():
 		return nil
@@ -29,8 +34,7 @@ func (a *attempt) hold(reason string) error {
 		a.overrules = true
 		return nil
 	}
-	return service.Errorf(http.StatusUnprocessableEntity, todoapi.CodeHeldBack,
-		"it was held back, because %s; discard the message, or resend it anyway if the receiver lacks it", reason)
+	return service.ErrorWith(http.StatusUnprocessableEntity, todoapi.CodeHeldBack, reason.New().Extended("; discard the message, or resend it anyway if the receiver lacks it"))
 }
 
 // holdUnknown is [attempt.hold] for a request of which no node knows whether its sender has repeated it. Writes by key
@@ -84,6 +88,5 @@ func (a *attempt) yieldToRetry() error {
 		return nil
 	}
 	r.entry.Unchecked = true
-	return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy,
-		"nothing was delivered, because the ODB was slow and the sender has given up; it may have repeated the request on another node")
+	return service.ErrorWith(http.StatusServiceUnavailable, service.CodeBusy, senderGaveUp.New())
 }

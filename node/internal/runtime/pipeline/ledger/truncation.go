@@ -11,7 +11,13 @@ import (
 	"signalbox.internal/node/internal/runtime/pipeline/store"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/odb/message"
 )
+
+var mayBeTruncated = message.Template{
+	Code: "mirror_input_truncated",
+	Text: "{subject} may be truncated, because it does not end with a line break; its last records were not written, and no row was removed; {advice}",
+}
 
 const maxUnterminated = 1000
 
@@ -88,8 +94,9 @@ func (l *Ledger) checkEnd(ctx context.Context, a *attempt, end textEnd) error {
 		return err
 	}
 	a.control.NoteFinal()
-	return service.Errorf(http.StatusConflict, integrationapi.CodeRemovalUnconfirmed,
-		"%s may be truncated, because it does not end with a line break; its last records were not written, and no row was removed; %s", cmp.Or(end.Entry, "the input"), advice)
+	n := mayBeTruncated.New("subject", cmp.Or(end.Entry, "the input"), "advice", advice)
+	n.Cause = message.NewCause(mayBeTruncated.Code) // the name of an entry is content
+	return service.ErrorWith(http.StatusConflict, integrationapi.CodeRemovalUnconfirmed, n)
 }
 
 // isManualInput reports whether a user has entered the attempt's input.

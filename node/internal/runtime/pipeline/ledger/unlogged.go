@@ -6,7 +6,13 @@ import (
 	"time"
 
 	"signalbox.internal/node/service"
+	"signalbox.internal/odb/message"
 )
+
+var laterInterrupted = message.Template{
+	Code: "later_input_interrupted",
+	Text: "later input was interrupted, so the keys that it has written are not known yet; try again when it has continued, or in five minutes",
+}
 
 // A file or job logs the keys of a batch after it has written them. If its node fails in between, the log lacks those
 // keys until that input continues, so older input waits for that.
@@ -36,8 +42,7 @@ func (t *tenure) awaitInterrupted(ctx context.Context, a *attempt) error {
 	case now.Sub(batch.Awaited) > continuationWait:
 		return t.replaceUnlogged(ctx, unloggedBatch{})
 	}
-	return service.Errorf(http.StatusServiceUnavailable, service.CodeBusy,
-		"later input was interrupted, so the keys that it has written are not known yet; try again when it has continued, or in five minutes")
+	return service.ErrorWith(http.StatusServiceUnavailable, service.CodeBusy, laterInterrupted.New())
 }
 
 // beginBatches precedes the writes of an attempt that has its turn.

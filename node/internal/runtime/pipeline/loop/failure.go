@@ -25,6 +25,9 @@ func (a *attempt) storeFailure(cause error, input any) error {
 	}
 	end := &store.End{Failed: true, Error: a.run.Sentence(cause), Rejection: rejectionIn(a.run, cause)}
 	if final == nil {
+		if failed := pipeline.Failure(cause); failed != nil {
+			end.Diagnosis = failed.Diagnosis
+		}
 		return a.account.commit(store.Commit{End: end})
 	}
 	end.Records, end.Final = a.account.unlisted, final.Kind == reject.Unrecoverable

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"signalbox.internal/node/internal/runtime/pipeline/value"
+	"signalbox.internal/odb/message"
 )
 
 // Kind says what a rejection means beyond its record.
@@ -33,8 +34,7 @@ const (
 // Reason is one sentence of the catalog. Declare it as a variable beside the code that detects it. Several reasons
 // can share a code if their advice is the same.
 type Reason struct {
-	Code string // stable, in snake case; it selects a translation
-	Text string // English, with {name} for each parameter
+	message.Template
 	Kind Kind
 	// Public is set if the sentence quotes another system. It is all that the caller of an integration with a reply gets.
 	Public string
@@ -117,11 +117,7 @@ func (e *Error) Unwrap() error { return e.Cause }
 
 // Sentence returns the English text. With confidential, an ellipsis replaces each [Content].
 func (e *Error) Sentence(confidential bool) string {
-	var pairs []string
-	for name, text := range e.Params(confidential) {
-		pairs = append(pairs, "{"+name+"}", text)
-	}
-	return strings.NewReplacer(pairs...).Replace(e.Text)
+	return message.Fill(e.Text, e.Params(confidential))
 }
 
 // PublicText returns its [Reason.Public], or else that of a rejection that it cites. It is empty if the sentence is public.

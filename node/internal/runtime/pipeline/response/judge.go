@@ -8,6 +8,7 @@ import (
 	"math"
 	"net/http"
 
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/payload/verdict"
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
@@ -29,6 +30,7 @@ var (
 	responseError      = reject.Reason{Code: "response_error", Text: "{connection}: " + reportsFailure + ": {value}", Public: reject.ByRemote}
 	requestRejected    = reject.Reason{Code: "record_not_accepted", Text: "{connection}: {reason}", Public: reject.ByRemote}
 	requestUnconfirmed = reject.Reason{Code: "request_unconfirmed", Text: "{connection}: {reason}", Kind: reject.Unconfirmed, Public: reject.ByRemote}
+	rejectedWithStatus = reject.Reason{Code: "record_rejected_with_status", Text: "{connection}: the API returned {status}: {value}", Public: reject.ByRemote}
 )
 
 // APIFailure returns an error after which the channel or job retries. details may be nil.
@@ -39,7 +41,7 @@ func APIFailure(connection, message string, details *value.Object) *service.Erro
 	}
 }
 
-func errorOf(run *pipeline.Run, connection string, v verdict.Verdict) error {
+func errorOf(run *pipeline.Run, connection string, status int, v verdict.Verdict) error {
 	reason := reject.Phrase{v.Reason}
 	if v.Quote != "" {
 		reason = append(reason, ": ", reject.Content(v.Quote))
@@ -50,6 +52,9 @@ func errorOf(run *pipeline.Run, connection string, v verdict.Verdict) error {
 		if v.Reason == reportsFailure && v.Quote != "" {
 			return responseError.New("connection", connection, "value", reject.Content(v.Quote))
 		}
+		if v.Reason == verdict.Returned(status) && v.Quote != "" {
+			return rejectedWithStatus.New("connection", connection, "status", status, "value", reject.Content(v.Quote))
+		}
 		return requestRejected.New("connection", connection, "reason", reason)
 	case verdict.Unconfirmed:
 		return requestUnconfirmed.New("connection", connection, "reason", reason)
@@ -59,7 +64,11 @@ func errorOf(run *pipeline.Run, connection string, v verdict.Verdict) error {
 		details = value.Of("retry_after_ms", value.Float(1000*cmp.Or(v.Pause, defaultPause)))
 	default:
 	}
-	return APIFailure(connection, reject.Show(reason, run.Confidential), details)
+	failed := APIFailure(connection, reject.Show(reason, run.Confidential), details)
+	if status >= http.StatusBadRequest {
+		failed.Diagnosis = failure.OfStatus(status).With("connection", connection)
+	}
+	return failed
 }
 
 // repeatableError is a failure after which the request can be repeated at once.
@@ -77,7 +86,7 @@ func Judge(run *pipeline.Run, connection string, r *Response, expected verdict.E
 	if err != nil || v.Reason == "" {
 		return v, err
 	}
-	err = errorOf(run, connection, v)
+	err = errorOf(run, connection, r.Status, v)
 	if v.Repeatable {
 		return v, &repeatableError{err, v}
 	}
@@ -135,7 +144,7 @@ func JudgeUnread(run *pipeline.Run, connection string, err error, request verdic
 	case v.Cause == "":
 		return err
 	default:
-		return errorOf(run, connection, v)
+		return errorOf(run, connection, r.Status, v)
 	}
 }
 

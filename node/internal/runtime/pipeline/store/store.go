@@ -172,6 +172,7 @@ type End struct {
 	Final   bool        // a job's run is not retried
 
 	Rejection *base.Rejection // the parts of Error, if that is a rejection
+	Diagnosis *base.Cause     // the cause of any other error, if it has one
 	Position  *Advance        // is stored after the rejections, and before the run counts as complete
 }
 

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/workflowapi"
+	"signalbox.internal/odb/message"
 )
 
 // actionRoute returns the route of an operation that applies an action to runs.
@@ -35,6 +36,7 @@ func (h Handlers) ChangeRuns(c *endpoint.Call, action string, in workflowapi.Wor
 	for i := range out {
 		out[i].Detail = h.Env.Mask(out[i].Detail)
 		out[i].Warning = h.Env.Mask(out[i].Warning)
+		out[i].Notices = message.List(out[i].Notices).Map(h.Env.Mask)
 	}
 	if !in.DryRun {
 		h.auditRuns(c, action, in, out)

@@ -15,7 +15,7 @@ func (h Handlers) testConnection(c *endpoint.Call, in wire.Body[connectionapi.Te
 	const kind = "outgoing"
 	name := cmp.Or(odb.CleanName(in.Body.Name), "unnamed")
 	if err := odb.CheckName(name); err != nil {
-		return connectionapi.ConnectionTest{}, odb.Faults{{Pointer: "/name", Message: err.Error()}}.Err("test", kind)
+		return connectionapi.ConnectionTest{}, odb.FaultAt("/name", err).Err("test", kind)
 	}
 	c.About(kind, name)
 	snap, err := c.Env.Newest(c.Context())

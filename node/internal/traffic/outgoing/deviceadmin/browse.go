@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"net/http"
+	"strconv"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
@@ -12,6 +13,7 @@ import (
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/deviceapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/invalid"
 	"signalbox.internal/odb/protocol"
 	"signalbox.internal/odb/textlimit"
 )
@@ -33,7 +35,7 @@ func (h Handlers) browseConnection(c *endpoint.Call, in wire.NameAndBody[base.Br
 	var faults odb.Faults
 	q.Limit = cmp.Or(q.Limit, defaultBrowseLimit)
 	if q.Limit < 1 || q.Limit > maxBrowseLimit {
-		faults.Add("/limit", "must be from 1 to %d", maxBrowseLimit)
+		faults.Report("/limit", invalid.FromTo.New("min", "1", "max", strconv.Itoa(maxBrowseLimit)))
 	}
 	if q.Offset < 0 {
 		faults.Add("/offset", "must not be negative")
@@ -66,7 +68,7 @@ func (h Handlers) browseConnection(c *endpoint.Call, in wire.NameAndBody[base.Br
 func (h Handlers) generateClientCertificate(c *endpoint.Call, in wire.Name) (deviceapi.ClientCertificate, error) {
 	name := odb.CleanName(in.Name)
 	if err := odb.CheckName(name); err != nil {
-		return deviceapi.ClientCertificate{}, odb.Faults{{Pointer: "/name", Message: err.Error()}}.Err("generate a certificate for", "outgoing")
+		return deviceapi.ClientCertificate{}, odb.FaultAt("/name", err).Err("generate a certificate for", "outgoing")
 	}
 	c.About("outgoing", name)
 	if _, declared := protocol.Find("opcua"); !declared {

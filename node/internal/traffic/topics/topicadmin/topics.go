@@ -64,7 +64,7 @@ func (h Handlers) recordPurge(c *endpoint.Call, id string, deleted int64) error 
 func (h Handlers) moveSubscription(c *endpoint.Call, in topicapi.MoveSubscriptionInput) (topicapi.MovedBacklog, error) {
 	id, channel := in.ID, odb.CleanName(in.Body.Channel)
 	if err := odb.CheckName(channel); err != nil {
-		return topicapi.MovedBacklog{}, odb.Faults{{Pointer: "/channel", Message: err.Error()}}.Err("move backlog", id)
+		return topicapi.MovedBacklog{}, odb.FaultAt("/channel", err).Err("move backlog", id)
 	}
 	c.About("channel", channel)
 	n, err := h.Topics.Move(c.Context(), id, channel)

@@ -92,6 +92,7 @@ def encode(error: BaseException) -> bytes:
     fault: dict[str, Any] = {
         "kind": "memory" if isinstance(error, MemoryError) else "stack" if isinstance(error, RecursionError) else "internal",
         "message": text(error),
+        "named": type(error) is not Exception and not isinstance(error, ServiceError),
         "stack": chained_stack(error),
         "causes": [located(cause) for cause in chain],
         "cause": next((e.cause_id for e in (error, *chain) if isinstance(e, ServiceError) and vars(e).get("cause_id")), 0),

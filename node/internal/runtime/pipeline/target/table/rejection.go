@@ -107,7 +107,13 @@ func rejection(driver string, err error) *reject.Error {
 		return nil
 	}
 	text := strings.Replace(e.Message, fmt.Sprintf(" (row at index %s)", value.String(f.row)), "", 1)
-	return pipeline.Quoting(cmp.Or(reasonByConstraint[f.constraint], valueRejected), text, e)
+	rejected := pipeline.Quoting(cmp.Or(reasonByConstraint[f.constraint], valueRejected), text, e)
+	for param, detail := range map[string]string{"connection": "connection", "constraint": "constraint_name", "column": "column"} {
+		if name := value.AsString(pipeline.Details(e).Get(detail)); name != "" {
+			rejected = rejected.Extended("", param, name)
+		}
+	}
+	return rejected
 }
 
 // checkKey rejects a row whose key would not identify it.
