@@ -73,7 +73,7 @@ describe('faults at their fields', () => {
     const placed = place([
       { pointer: '/targets/0', message: 'one' }, { pointer: '/rules/odd/deep', message: 'two' }, { pointer: '/token', message: 'hidden' }, { pointer: '', message: 'whole' },
     ], shown)
-    expect([...placed.at]).toEqual([['/targets/0', ['one']], ['/rules', ['two']]])
+    expect([...placed.at].map(([pointer, faults]) => [pointer, faults.map((fault) => fault.message)])).toEqual([['/targets/0', ['one']], ['/rules', ['two']]])
     expect(placed.rest.map((fault) => fault.message)).toEqual(['hidden', 'whole'])
   })
 })

@@ -23,4 +23,5 @@ it.each<[string, string, TodoItem[], Partial<Message>]>([
 
 it('offers no fix for an outage', () => {
   expect(['outgoing_down', 'timeout'].map((code) => offersFix('resend', { code } as Message))).toEqual([false, true])
+  expect([{ code: 'exception' }, { code: 'no_response', params: { connection: 'erp' } }].map((diagnosis) => offersFix('resend', { diagnosis } as Message))).toEqual([true, false])
 })

@@ -30,6 +30,6 @@ export const involvesCode = (remedy: Remedy): boolean => remedy === 'fix' || rem
 
 /** Whether to offer the code editor. A change of the code does not end the outage of a remote system. */
 export function offersFix(remedy: Remedy, { code = '', diagnosis }: Message): boolean {
-  const isOutage = diagnosis !== undefined || code.startsWith('outgoing_')
+  const isOutage = diagnosis?.params?.connection !== undefined || code.startsWith('outgoing_')
   return remedy === 'fix' || (remedy === 'resend' && !isOutage)
 }

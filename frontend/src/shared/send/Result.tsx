@@ -3,7 +3,7 @@ import { type ReactNode, useEffect, useRef } from 'react'
 import { problemOf } from '../../api/http'
 import { readJSON, writeJSON } from '../../api/json'
 import { sees } from '../../api/role'
-import type { Cluster, IntegrationRun, SentMessage } from '../../api/types'
+import { CauseCode, type Cluster, type IntegrationRun, type SentMessage } from '../../api/types'
 import { optionalText, t } from '../../text'
 import { Failure } from '../health/Failure'
 import { errorText } from '../messages/cause'
@@ -83,7 +83,7 @@ function RunMark({ state, run }: { state: State; run: IntegrationRun }) {
 function Reason({ cluster, run, message }: Omit<Progress, 'state'> & { cluster: Cluster }) {
   const text = withLabels(errorText(run?.error ?? message?.error))
   const diagnosis = message?.diagnosis ?? run?.diagnosis
-  if (causeText(diagnosis) !== undefined) return <Failure cluster={cluster} cause={diagnosis} text={text} />
+  if (causeText(diagnosis) !== undefined && diagnosis?.code !== CauseCode.Exception) return <Failure cluster={cluster} cause={diagnosis} text={text} />
   const rejection = run?.rejection ?? message?.rejection
   if (rejection && causeText(rejection.cause)) return <RunError error={run?.error ?? message?.error} rejection={rejection} keys={run?.keys} />
   return message?.code === 'outgoing_down' ? <>{t('send.connectionDown')}<Original text={text} /></> : <ServerText text={text} />

@@ -58,7 +58,7 @@ export function Failed({ error, retry, reword = readable, placed = [] }: FailedP
   return (
     <div className="box bad" role="alert">
       <strong>{titleOf(problem)}</strong>
-      <div className="remedy">{cause ? <Explained cause={cause} text={problem.detail} /> : <ServerText text={problem.detail} reword={reword} />}</div>
+      <div className="remedy">{causeText(cause) ? <Explained cause={cause} text={problem.detail} /> : <ServerText text={problem.detail} reword={reword} />}</div>
       {faults.length > 0 && (
         <ul>
           {faults.map((fault) => (

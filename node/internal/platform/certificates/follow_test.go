@@ -137,13 +137,13 @@ func TestEnd(t *testing.T) {
 	}{{0, 0, 0}, {11, 1, 0}, {41, 0, 1}} {
 		now = one.Leaf.NotAfter.AddDate(0, 0, tc.days-40)
 		if w, p := m.Warnings(), m.Problems(); len(w) != tc.warning || len(p) != tc.problems {
-			t.Errorf("after %d days: warnings %q, problems %v", tc.days, w, p)
+			t.Errorf("after %d days: warnings %q, problems %v", tc.days, w.Texts(), p)
 		}
 	}
 	next := testkit.Issue(t, ca, testkit.Wanted{Hosts: []string{"a.example", "b.example"}, Until: now.AddDate(1, 0, 0)})
 	write(t, filepath.Join(dir, "next.pem"), next.Cert+next.PKCS)
 	m.look()
 	if w, p := m.Warnings(), m.Problems(); len(w) != 0 || len(p) != 0 {
-		t.Errorf("replaced: warnings %q, problems %v", w, p)
+		t.Errorf("replaced: warnings %q, problems %v", w.Texts(), p)
 	}
 }

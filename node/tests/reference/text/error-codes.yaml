@@ -295,7 +295,7 @@
       meaning: No outgoing connection of the required type has this name.
     - code: sql_failed
       status: [500]
-      meaning: The database rejected the statement, or its result cannot be read. For a constraint violation, `details.constraint` is `unique`, `foreign_key`, `not_null` or `check`. `details.reason` is set if an earlier error aborted the [transaction](../tasks/sql.md#transaction-rules), or if waiting for a connection would deadlock.
+      meaning: The database rejected the statement, or its result cannot be read. For a constraint violation, `details.constraint` is `unique`, `foreign_key`, `not_null` or `check`, with `details.constraint_name` and `details.column` if the database names them. `details.reason` is set if an earlier error aborted the [transaction](../tasks/sql.md#transaction-rules), or if waiting for a connection would deadlock.
 
 - title: Shared state
   intro: Services receive these codes from the [key/value store, caches, dictionaries, locks and idempotent operations](../tasks/state.md). The status is what a channel returns if the service does not catch the error.

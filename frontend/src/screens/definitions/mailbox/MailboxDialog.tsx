@@ -66,7 +66,7 @@ export default function MailboxDialog({ cluster, provider, type, onSaved, onClos
           <MailboxFields provider={provider} type={type} entered={entered} faultAt={faultAt} onChange={(change): void => setEntered((now): Entered => ({ ...now, ...change }))} />
         </fieldset>
         <ConsentWaiting of={consent} />
-        {problem?.diagnosis ? <Outcome title={t('consent.failed')} cause={problem.diagnosis} text={problem.detail} onAllow={allow} /> : problem && <Failed error={connect.error} placed={pointers} />}
+        {problem?.diagnosis && !problem.errors ? <Outcome title={t('consent.failed')} cause={problem.diagnosis} text={problem.detail} onAllow={allow} /> : problem && <Failed error={connect.error} placed={pointers} />}
         {testFailed && connect.data?.connections.map((one): ReactNode => <Tested key={one.name} provider={provider} connection={one} onAllow={allow} />)}
         <Buttons progress={consent.address || (connect.error ?? connect.data)}>
           <Button type="submit" loading={connect.isPending}>{t(testFailed ? 'form.testAndSave' : 'consent.signIn')}</Button>
