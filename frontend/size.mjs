@@ -1,11 +1,11 @@
-// Fails when what the page loads at its start is more than 700 kB, compressed.
+// Fails when what the page loads at its start is more than 450 kB, compressed.
 //
 //   node size.mjs [FOLDER]    (dist)
 import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 
-const most = 700_000
+const most = 450_000
 const dir = process.argv[2] ?? join(import.meta.dirname, 'dist')
 const page = readFileSync(join(dir, 'index.html'), 'utf8')
 const files = new Set([...page.matchAll(/(?:src|href)="\.\/([^"]+\.(?:js|css))"/g)].map((found) => found[1]))
