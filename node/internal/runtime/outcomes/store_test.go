@@ -153,8 +153,8 @@ func TestResultIsRetainedUntilResolved(t *testing.T) {
 			t.Errorf("after %d years: retained %t, %v", i, found, err)
 		}
 	}
-	if before, after := s.expiryWarning(ctx, messageapi.Message{At: time.Now().Add(-time.Hour)}), s.expiryWarning(ctx, messageapi.Message{At: time.Now()}); before == "" || after != "" {
-		t.Errorf("warnings for messages from before and after the upgrade: %q, %q", before, after)
+	if before, after := s.expiryWarning(ctx, messageapi.Message{At: time.Now().Add(-time.Hour)}), s.expiryWarning(ctx, messageapi.Message{At: time.Now()}); before == nil || after != nil {
+		t.Errorf("warnings for messages from before and after the upgrade: %v, %v", before, after)
 	}
 }
 
