@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/changeset/definitionadmin"
 	"signalbox.internal/node/internal/ops/changeset/revisionadmin"
+	"signalbox.internal/node/internal/ops/consequence"
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/deployplan/serviceadmin"
 	"signalbox.internal/node/internal/ops/keyrotation"
@@ -86,6 +87,12 @@ func (n *Node) checkDeployment(ctx context.Context, snap *odb.Snapshot, changes 
 
 // changeWriter returns the path by which handlers change definitions.
 func (n *Node) changeWriter(env *endpoint.Env) *changeset.Writer {
+	code := deployplan.Planner{
+		Deployer:        n.deployer,
+		Services:        n.registry,
+		CheckUse:        n.outgoing.CheckUse,
+		RequireUpgraded: n.requireUpgraded,
+	}
 	return &changeset.Writer{
 		Env:      env,
 		Sealer:   n.sealer,
@@ -96,12 +103,8 @@ func (n *Node) changeWriter(env *endpoint.Env) *changeset.Writer {
 		Changed:  n.changed,
 		Problems: n.rec.Problems,
 		Tools:    n.toolChecker(),
-		Code: deployplan.Planner{
-			Deployer:        n.deployer,
-			Services:        n.registry,
-			CheckUse:        n.outgoing.CheckUse,
-			RequireUpgraded: n.requireUpgraded,
-		},
+		Review:   n.reviewer(code),
+		Code:     code,
 		Backlog: backlog.Checker{
 			Env:       env,
 			Topics:    n.topics,
@@ -115,5 +118,18 @@ func (n *Node) changeWriter(env *endpoint.Env) *changeset.Writer {
 			Secrets:  promote.Secrets{Open: n.sealer.Open},
 			Now:      n.clock.Now,
 		},
+	}
+}
+
+// reviewer returns what states the consequences of changes.
+func (n *Node) reviewer(code deployplan.Planner) consequence.Reviewer {
+	return consequence.Reviewer{
+		Now:            n.clock.Now,
+		Secrets:        promote.Secrets{Open: n.sealer.Open},
+		Needs:          code.Needs,
+		Source:         n.deployer.Source,
+		Messages:       n.messages.ListLogged,
+		Certificates:   n.cluster.Certificates,
+		RememberedKeys: n.ledger.Memory().Count,
 	}
 }

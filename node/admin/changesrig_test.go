@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/changeset/definitionadmin"
 	"signalbox.internal/node/internal/ops/changeset/revisionadmin"
+	"signalbox.internal/node/internal/ops/consequence"
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/deployplan/serviceadmin"
 	"signalbox.internal/node/internal/ops/keyrotation"
@@ -24,6 +25,8 @@ import (
 	"signalbox.internal/node/internal/storage/durable"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/channelapi"
+	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb"
 )
 
@@ -94,6 +97,17 @@ func changeWriter(cfg parts) *changeset.Writer {
 			Deployer: cfg.box,
 			Services: cfg.box.registry,
 			CheckUse: func(*odb.Snapshot, service.Use) string { return "" },
+		},
+		Review: consequence.Reviewer{
+			Now:          cfg.Env.Now,
+			Secrets:      promote.Secrets{Open: cfg.box.sealer.Open},
+			Needs:        deployplan.Planner{Services: cfg.box.registry}.Needs,
+			Source:       cfg.box.Source,
+			Certificates: func(context.Context) nodeapi.Certificates { return nodeapi.Certificates{} },
+			Messages: func(context.Context, messageapi.MessageQuery) (messageapi.Messages, error) {
+				return messageapi.Messages{}, nil
+			},
+			RememberedKeys: func(context.Context, odb.Definition) (int, error) { return 0, nil },
 		},
 		Backlog: backlog.Checker{
 			Env:       cfg.Env,

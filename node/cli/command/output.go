@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -14,6 +15,7 @@ import (
 
 	"signalbox.internal/node/cli/screen"
 	numbers "signalbox.internal/node/library/number"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/yamltree"
 )
 
@@ -191,4 +193,13 @@ func DecodeJSON(text string) (any, error) {
 		return nil, errors.New("unexpected text after the value")
 	}
 	return v, nil
+}
+
+// StateConsequences writes the consequences of a change to standard error, except those that were shown as warnings.
+func (a *App) StateConsequences(consequences []message.Notice, warnings ...string) {
+	for _, n := range consequences {
+		if !slices.Contains(warnings, n.Text) {
+			a.Err.Line("%s %s", a.Err.Paint(screen.Yellow, "consequence:"), screen.Clean(n.Text))
+		}
+	}
 }

@@ -96,6 +96,7 @@ func (a *app) changedTo(applied revisionapi.Applied, verb string) error {
 func (a *app) showApplied(applied appliedOutput, verb string) error {
 	a.warnProblems(applied.Problems)
 	a.warnAll(applied.Warnings)
+	a.StateConsequences(applied.Consequences, applied.Warnings...)
 	return a.Show(applied, func(o *screen.Screen) {
 		if len(applied.Changes) == 0 {
 			o.Line("nothing to change: the configuration already matches at revision %d", applied.Revision)

@@ -64,6 +64,7 @@ func (a *app) delete(ctx context.Context, c *client.Client, kind, name string, f
 	}
 	a.warnCodeUses(refs, kind, name)
 	a.warnAll(applied.Warnings)
+	a.StateConsequences(applied.Consequences, applied.Warnings...)
 	return a.Show(applied, func(o *screen.Screen) {
 		o.Line("%s %s deleted (revision %d)", kind, screen.Clean(name), applied.Revision)
 	})

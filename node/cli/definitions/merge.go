@@ -107,10 +107,13 @@ func conflictHint(items []promotionapi.MergeItem) string {
 }
 
 func (a *app) warnOfMerge(in input, m promotionapi.Merge) {
+	var warnings []string
 	for _, risk := range m.Risks {
-		a.Warn("%s", screen.Clean(risk.Message))
+		warnings = append(warnings, risk.Message)
 	}
-	a.warnAll(m.Warnings)
+	warnings = append(warnings, m.Warnings...)
+	a.warnAll(warnings)
+	a.StateConsequences(m.Consequences, warnings...)
 	a.warnProblems(m.Problems)
 	for _, pkg := range m.Packages {
 		a.warnOfCode(in, pkg.Warnings)

@@ -78,6 +78,9 @@ field, what apply would change. Nothing is modified. All validation errors in
 all files are reported together. The exit code is 0 whether or not there are
 changes.
 
+The consequences of the changes, such as a channel that becomes public, are
+written to standard error, and listed under consequences in JSON output.
+
 With --project, the cluster also compiles the project's changed packages, and
 the plan shows their changes as a unified diff.` + mergeLong + rehearseLong,
 		Example: `  signalbox plan -f config/
@@ -101,6 +104,7 @@ the plan shows their changes as a unified diff.` + mergeLong + rehearseLong,
 			}
 			p.Changes, p.Warnings = command.NotNil(p.Changes), append(p.Warnings, in.warnings...)
 			a.warnAll(p.Warnings)
+			a.StateConsequences(p.Consequences, p.Warnings...)
 			for _, pkg := range p.Packages {
 				a.warnOfCode(in, pkg.Warnings)
 			}

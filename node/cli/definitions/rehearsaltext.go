@@ -52,9 +52,14 @@ func differenceText(o *screen.Screen, d rehearsalapi.Difference) {
 		rehearsalapi.Removed:     "- removed",
 		rehearsalapi.NowRejected: "! now rejected",
 		rehearsalapi.NowAccepted: "+ now accepted",
+		rehearsalapi.NowSkipped:  "- now skipped",
 	}[d.Kind]
+	extent := screen.Plural(d.Count, "sample")
+	if d.Records > d.Count {
+		extent += ", " + screen.Plural(d.Records, "record")
+	}
 	place := slices.DeleteFunc([]string{d.Source, d.Target, d.Field}, func(name string) bool { return name == "" })
-	o.Line("%s  %s", o.Paint(screen.Red, cmp.Or(label, "~ changed")+" "+escapeControls(strings.Join(place, " > "))), screen.Plural(d.Count, "sample"))
+	o.Line("%s  %s", o.Paint(screen.Red, cmp.Or(label, "~ changed")+" "+escapeControls(strings.Join(place, " > "))), extent)
 	example := escapeControls(d.Example.Sample)
 	if d.Example.Line > 0 {
 		example += fmt.Sprintf(", line %d", d.Example.Line)

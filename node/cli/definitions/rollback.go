@@ -47,6 +47,7 @@ Without a terminal, --yes is required.`,
 			}
 			if !yes {
 				a.warnAll(plan.Warnings)
+				a.StateConsequences(plan.Consequences, plan.Warnings...)
 				changeTable(a.Err, plan.Changes)
 				if err := a.Confirm(fmt.Sprintf("roll back to revision %d (%s)", rev, countChanges(plan.Changes))); err != nil {
 					return err

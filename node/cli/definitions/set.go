@@ -237,6 +237,7 @@ func (s *setter) write(ctx context.Context, d odb.Definition) error {
 	}
 	s.a.warnProblems(w.Problems)
 	s.a.warnAll(w.Warnings)
+	s.a.StateConsequences(w.Consequences, w.Warnings...)
 	return s.a.Show(w, func(o *screen.Screen) {
 		what := "unchanged"
 		if w.Changed {

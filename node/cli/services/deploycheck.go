@@ -25,6 +25,7 @@ func (d *deployer) dryRun(ctx context.Context, found []deploy.Found, packages []
 			p.OK, p.Messages = false, buildMessages(f.Name, f.Errors)
 		}
 		faults += len(p.Messages)
+		d.a.StateConsequences(p.Consequences)
 	}
 	if err := d.a.Show(command.NotNil(checked), func(o *screen.Screen) { checkTable(o, found, checked) }); err != nil {
 		return err

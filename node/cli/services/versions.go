@@ -65,6 +65,7 @@ version. The switch is atomic and creates a new revision.`,
 			if err != nil {
 				return noService(fmt.Errorf("roll back service %s: %w", name, err))
 			}
+			a.StateConsequences(res.Consequences)
 			if err := a.Show(res, func(o *screen.Screen) { deployTable(o, nil, res) }); err != nil {
 				return err
 			}

@@ -5,7 +5,6 @@ import (
 	"cmp"
 	"crypto/x509"
 	"encoding/json"
-	"fmt"
 	"slices"
 
 	"signalbox.internal/node/api/merge"
@@ -13,6 +12,7 @@ import (
 	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/keypair"
+	"signalbox.internal/odb/message"
 )
 
 // Mismatch is a certificate whose definition has a private key that does not belong to it.
@@ -24,14 +24,25 @@ type Mismatch struct {
 	public, private string
 }
 
+var (
+	keyMismatch = message.Template{
+		Code: "key_pair_mismatch",
+		Text: "{kind}/{name}/{place}: the certificate does not match the private key in the field {subject}; set both together",
+	}
+	keyFileMismatch = message.Template{
+		Code: "key_pair_mismatch_on_node",
+		Text: "{kind}/{name}/{place}: the certificate does not match the private key that this node reads from {ref}, and is unusable until that key is replaced",
+	}
+)
+
 // Notice describes the mismatch.
 func (m Mismatch) Notice() promotionapi.MergeNotice {
 	item := m.Kind + "/" + m.Name + "/" + merge.FieldName(m.Cert)
-	message := fmt.Sprintf("%s: the certificate does not match the private key in the field %s; set both together", item, merge.FieldName(m.Key))
+	n := keyMismatch.New("place", merge.FieldName(m.Cert), "subject", merge.FieldName(m.Key), "kind", m.Kind, "name", m.Name)
 	if m.ref != "" {
-		message = fmt.Sprintf("%s: the certificate does not match the private key that this node reads from %s, and is unusable until that key is replaced", item, m.ref)
+		n = keyFileMismatch.New("place", merge.FieldName(m.Cert), "ref", m.ref, "kind", m.Kind, "name", m.Name)
 	}
-	return promotionapi.MergeNotice{Code: projectapi.FaultKeyMismatch, Item: item, Message: message}
+	return promotionapi.MergeNotice{Code: projectapi.FaultKeyMismatch, Item: item, Message: n.Text, Cause: n.Cause}
 }
 
 // Mismatches checks every certificate and key pair of a spec in its stored form. It skips keys that cannot be read.

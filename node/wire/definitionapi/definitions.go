@@ -3,6 +3,7 @@ package definitionapi
 import (
 	"encoding/json"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/odb"
 )
 
@@ -44,4 +45,7 @@ type Written struct {
 	Running  bool          `json:"running" jsonschema:"whether the responding node has already applied the revision"`
 	Problems []odb.Problem `json:"problems,omitempty" jsonschema:"why the node cannot activate the definition"`
 	Warnings []string      `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous"`
+
+	Consequences []base.Notice `json:"consequences,omitempty" jsonschema:"what the change does to callers, partners and stored data; a review should confirm each"`
+	Notices      []base.Notice `json:"notices,omitempty" jsonschema:"the warnings that have a cause"`
 }

@@ -215,11 +215,14 @@ type Saved struct {
 	Changes  []revisionapi.Change    `json:"changes"`
 	Files    []projectapi.FileChange `json:"files"`
 	Edited   []string                `json:"edited" jsonschema:"manually edited files; saving requires overwrite"`
-	Backlog  []string                `json:"backlog" jsonschema:"describes waiting messages that lose their consumer; saving requires abandon"`
+	Backlog  []string                `json:"backlog" jsonschema:"describes waiting messages that lose their consumer; saving requires abandon; each is also a consequence"`
 	Warnings []string                `json:"warnings"`
 	Inactive []string                `json:"inactive" jsonschema:"why the node cannot activate a saved definition"`
 
 	Memory *MemoryNotice `json:"memory,omitempty" jsonschema:"present if the change affects remembered keys"`
 
 	Integration *base.IntegrationDiff `json:"integration,omitempty" jsonschema:"the changed source, steps and targets; absent if the package has signalbox.mapping.json instead of integration.yaml"`
+
+	Consequences []base.Notice `json:"consequences,omitempty" jsonschema:"what the change does to callers, partners and stored data; a review should confirm each"`
+	Notices      []base.Notice `json:"notices,omitempty" jsonschema:"the warnings that have a cause"`
 }

@@ -102,4 +102,6 @@ type Deletion struct {
 
 	Unfinished []UnfinishedRun `json:"unfinished,omitempty" jsonschema:"up to 20; the deletion then requires force"`
 	Queued     int64           `json:"queued,omitempty" jsonschema:"messages that wait in the queues of its targets; the deletion then requires force"`
+
+	Notices []base.Notice `json:"notices,omitempty" jsonschema:"the warnings that have a cause"`
 }

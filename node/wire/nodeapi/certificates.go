@@ -18,6 +18,8 @@ type CertificateSummary struct {
 	Serial string    `json:"serial" jsonschema:"in hexadecimal"`
 	From   time.Time `json:"from"`
 	Until  time.Time `json:"until"`
+
+	Subject string `json:"subject,omitempty"`
 }
 
 // CertificateTexts is the body of [DescribeCertificates].
@@ -50,7 +52,7 @@ type CertificateFile struct {
 
 // CertificateUpload is the body of [ReadCertificateFiles].
 type CertificateUpload struct {
-	Name     string            `json:"name,omitempty" jsonschema:"name of the definition, which need not exist yet; default: derived from the first host"`
+	Name     string            `json:"name,omitempty" jsonschema:"name of the definition, which need not exist yet; default: the certificate that it renews, or else derived from the first host"`
 	Files    []CertificateFile `json:"files" jsonschema:"at most 20, in any order"`
 	Password string            `json:"password,omitempty" jsonschema:"of a PKCS#12 file"`
 }

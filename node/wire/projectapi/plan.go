@@ -2,6 +2,7 @@ package projectapi
 
 import (
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire/revisionapi"
 )
 
@@ -49,4 +50,6 @@ type Plan struct {
 	Packages []PlannedPackage `json:"packages,omitempty" jsonschema:"the packages of the request"`
 
 	FieldWarnings []revisionapi.FieldWarning `json:"field_warnings,omitempty" jsonschema:"those of the warnings that concern a field of a definition"`
+
+	Consequences []base.Notice `json:"consequences,omitempty" jsonschema:"what the change does to callers, partners and stored data; a review should confirm each"`
 }

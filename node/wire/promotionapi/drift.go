@@ -4,6 +4,8 @@ package promotionapi
 type DriftReport struct {
 	Drift
 	Reverted []int64 `json:"reverted,omitempty" jsonschema:"revisions of the promotions that a revert or rollback has undone"`
+
+	Reapplied []int64 `json:"reapplied,omitempty" jsonschema:"revisions of the promotions that were undone, and are active again"`
 }
 
 // DiscardRequest returns one definition or package to its promoted state.

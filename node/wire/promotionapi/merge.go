@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
@@ -104,6 +105,8 @@ type MergeNotice struct {
 	Code    string `json:"code" jsonschema:"risks: backlog, subscription, site_copied, site_retained, secret_restored, security_removed, stops_running, reads_from_start, possible_duplicate; errors: invalid, duplicate_id, name_in_use, unknown_item, key_mismatch, secret_missing, undefined_variable"`
 	Item    string `json:"item,omitempty" jsonschema:"KIND/NAME or KIND/NAME/FIELD"`
 	Message string `json:"message"`
+
+	Cause *base.Cause `json:"cause,omitempty" jsonschema:"of the message, if the catalog has it"`
 }
 
 // Merge is the plan or the result of a merge or revert. A plan with conflicts or errors cannot be applied.
@@ -122,6 +125,9 @@ type Merge struct {
 	Problems  []odb.Problem               `json:"problems,omitempty" jsonschema:"changed definitions that the node cannot activate"`
 
 	MissingVariables []string `json:"missing_variables,omitempty" jsonschema:"variables that the copied definitions or code use and the cluster lacks"`
+
+	Consequences []base.Notice `json:"consequences,omitempty" jsonschema:"what the change does to callers, partners and stored data; a review should confirm each"`
+	Notices      []base.Notice `json:"notices,omitempty" jsonschema:"the warnings that have a cause"`
 }
 
 // Drift is what has changed on a cluster since it was promoted to.

@@ -81,6 +81,7 @@ const (
 	Removed     = "removed"  // a field, record or write exists only in the current version
 	NowRejected = "rejected" // only the proposed version fails, or rejects a record
 	NowAccepted = "accepted" // only the current version does
+	NowSkipped  = "skipped"  // the current version rejects a record, and the proposed one sends it to no target
 )
 
 // Difference is a group of differences in one field.
@@ -88,9 +89,12 @@ type Difference struct {
 	Source  string  `json:"source" jsonschema:"the channel or job"`
 	Target  string  `json:"target,omitempty" jsonschema:"an integration's target, or the operation and connection of a write; empty for the response"`
 	Field   string  `json:"field,omitempty" jsonschema:"a path without list indexes, such as lines[].price; empty for a whole record or message"`
-	Kind    string  `json:"kind" jsonschema:"changed, added, removed, rejected or accepted"`
+	Kind    string  `json:"kind" jsonschema:"changed, added, removed, rejected, accepted or skipped"`
 	Count   int     `json:"count" jsonschema:"number of samples with this difference"`
 	Example Example `json:"example"`
+
+	Records int  `json:"records,omitempty" jsonschema:"number of an integration's records with this difference, in all samples"`
+	Setting bool `json:"setting,omitempty" jsonschema:"field is a setting of the integration or of its target, and no value of a record"`
 }
 
 // Example shows a [Difference] in one sample. A long value is replaced by an excerpt, as text.

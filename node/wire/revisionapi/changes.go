@@ -37,6 +37,9 @@ type Applied struct {
 	Warnings []string      `json:"warnings,omitempty" jsonschema:"settings that are valid but ambiguous; in a dry run, also anything that cannot be restored"`
 
 	Packages []serviceapi.DeployedPackage `json:"packages,omitempty" jsonschema:"the packages of the request"`
+
+	Consequences []base.Notice `json:"consequences,omitempty" jsonschema:"what the change does to callers, partners and stored data; a review should confirm each"`
+	Notices      []base.Notice `json:"notices,omitempty" jsonschema:"the warnings that have a cause"`
 }
 
 // Revision is one committed change set.

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 )
 
 // CheckRequest is code to be looked at without deploying it.
@@ -21,6 +22,8 @@ type CheckedPackage struct {
 	Changes  []ServiceChange    `json:"changes" jsonschema:"changes to service definitions; empty if this code is already active"`
 	Messages []api.BuildMessage `json:"messages" jsonschema:"why the package cannot be deployed"`
 	Warnings []api.BuildMessage `json:"warnings"`
+
+	Consequences []base.Notice `json:"consequences,omitempty" jsonschema:"what the change does to callers, partners and stored data; a review should confirm each"`
 }
 
 // CheckedService is a service of a package as its code declares it.

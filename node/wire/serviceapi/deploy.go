@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 )
 
 // DeployRequest is code to be deployed: all packages in one revision, or none.
@@ -33,6 +34,8 @@ type Deployed struct {
 	Services []string          `json:"services" jsonschema:"services of all packages"`
 	Packages []DeployedPackage `json:"packages"`
 	Nodes    []DeployedNode    `json:"nodes"`
+
+	Consequences []base.Notice `json:"consequences,omitempty" jsonschema:"of a rollback: what it does to callers, partners and stored data"`
 }
 
 // DeployedPackage is one package after a deployment.

@@ -41,6 +41,8 @@ var ListVersions = wire.Op[wire.Name, api.List[Version]]{
 type ShowSourceInput struct {
 	Name string `path:"name"`
 	Hash string `query:"hash" help:"defaults to the current version"`
+
+	Against string `query:"against" help:"an earlier version of the package to compare an integration with"`
 }
 
 // ShowSource is GET /services/{name}/source.

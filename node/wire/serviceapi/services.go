@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire/timeseriesapi"
 )
 
@@ -49,6 +50,8 @@ type Source struct {
 	Withheld []string `json:"withheld,omitempty" jsonschema:"paths of the files that are omitted because they can contain passwords"`
 
 	Generated map[string]api.File `json:"generated,omitempty" jsonschema:"the code of integration.yaml, if the node runs it instead of these files; the lines in errors refer to it"`
+
+	Integration *base.IntegrationDiff `json:"integration,omitempty" jsonschema:"with against: the changed source, steps and targets, if both versions are integrations"`
 }
 
 // RollbackService asks for an earlier version of the package that a service is in.

@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/inventory"
+	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
@@ -47,7 +48,8 @@ func (h Handlers) deleteIntegration(c *endpoint.Call, request wire.NameAndBody[i
 		return integrationapi.Deletion{}, err
 	}
 	h.Changes.Await(c, rev.Revision)
-	out.Revision, out.Warnings = rev.Revision, h.Changes.Backlog.CommittedOrphans(c.Context(), rev)
+	out.Revision, out.Notices = rev.Revision, h.Changes.Backlog.CommittedOrphans(c.Context(), rev)
+	out.Warnings = changeset.Texts(out.Notices)
 	ctx := context.WithoutCancel(c.Context()) // the request cannot be repeated
 
 	if late, _ := h.Ledger.Unfinished(ctx, in.Name); len(late) > 0 && refusal == nil { //nolint:errcheck // it is too late to refuse
@@ -104,7 +106,8 @@ func (h Handlers) planDeletion(ctx context.Context, snap *odb.Snapshot, in *inve
 	for _, d := range spared {
 		out.Spared = append(out.Spared, d.Key())
 	}
-	out.Warnings = h.Changes.Backlog.PlannedOrphans(ctx, snap, planned)
+	out.Notices = h.Changes.Backlog.PlannedOrphans(ctx, snap, odb.Changes(planned))
+	out.Warnings = changeset.Texts(out.Notices)
 	if len(callers) > 0 {
 		out.Warnings = append(out.Warnings, "these services call it and would fail: "+endpoint.Shorten(callers))
 	}

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/internal/ops/consequence"
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/ledger"
 	"signalbox.internal/node/internal/runtime/pipeline/memory"
@@ -115,9 +116,9 @@ func (s *integrationSave) warnOfPosition() {
 	}
 	old, now := generate.PositionOf(opened.Model.Source), generate.PositionOf(s.in.Model.Source)
 	if old != nil && now != nil && (old.Field != now.Field || old.Type != now.Type) {
-		s.out.Warnings = append(s.out.Warnings, "a stored position belongs to the former field, so runs fail until you confirm or set it on the integration's page")
+		s.warn(consequence.PositionField.New())
 	}
 	if old != nil && now != nil && !reflect.DeepEqual(opened.Model.Targets, s.in.Model.Targets) {
-		s.out.Warnings = append(s.out.Warnings, "the change applies only to new records; to deliver the others again, reset the position on the integration's page")
+		s.warn(onlyNewRecords.New())
 	}
 }

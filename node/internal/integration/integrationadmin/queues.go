@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
@@ -16,6 +17,7 @@ import (
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 func (h Handlers) pauseTargetQueue(c *endpoint.Call, in integrationapi.QueueInput) (wire.None, error) {
@@ -81,7 +83,7 @@ func backlogOf(all []topicapi.Subscription, channelID string) (waiting, failed i
 
 // queueLosses describes the messages that the save would strand, or send to another receiver. The waiting messages of
 // a removed queue are omitted, because they are an ordinary orphaned backlog.
-func (s *integrationSave) queueLosses() (texts []string, err error) {
+func (s *integrationSave) queueLosses() (losses []message.Notice, err error) {
 	if len(s.change.Queues) == 0 {
 		return nil, nil
 	}
@@ -89,12 +91,12 @@ func (s *integrationSave) queueLosses() (texts []string, err error) {
 	for _, q := range s.change.Queues {
 		switch waiting, failed := backlogOf(all, q.Channel.ID); {
 		case q.Removed && failed > 0:
-			texts = append(texts, fmt.Sprintf("target %s: this change removes its queue, so its failed messages (%d) can no longer be resent", q.Target, failed))
+			losses = append(losses, *queueFailuresLost.New("name", q.Target, "count", strconv.FormatInt(failed, 10)))
 		case !q.Removed && waiting > 0:
-			texts = append(texts, fmt.Sprintf("target %s: this change gives its queue, which has %s, to another connection or type of target", q.Target, backlog.WaitingText(waiting)))
+			losses = append(losses, *queueRedirected.New(backlog.Waiting(waiting, "name", q.Target)...))
 		}
 	}
-	return texts, err
+	return losses, err
 }
 
 // forgetRemovedQueues deletes the counts of the queues that the save has removed, so that a new one starts at zero.

@@ -10,10 +10,10 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/compare"
 	"signalbox.internal/node/internal/integration/editor"
-	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/rehearsal"
+	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
@@ -120,14 +120,9 @@ func (s *integrationSave) plan(snap *odb.Snapshot) ([]odb.PlannedChange, error) 
 	out := &s.out
 	out.Revision, out.Changes = snap.Revision(), changeset.ChangesOf(planned)
 	out.Warnings = append([]string{}, slices.Concat(s.change.Warnings, p.Warnings, p.Harms)...)
-	s.warnOfPosition()
-	losses, err := s.queueLosses()
-	if err != nil {
+	out.Notices = specwarnings.Notices(p.Fields)
+	if err := s.review(snap, planned, deleted); err != nil {
 		return nil, err
-	}
-	out.Backlog = append(s.leftAtSource(), slices.Concat(s.h.Changes.Backlog.PlannedOrphans(s.c.Context(), snap, planned), losses)...)
-	if old := s.stored.Trigger; old.Kind == "channel" && slices.ContainsFunc(deleted, func(d odb.PlannedChange) bool { return d.Name == old.Name }) {
-		out.Warnings = append(out.Warnings, "the channel "+old.Name+" is deleted, so its failed messages can no longer be resent; list them with signalbox messages --unresolved")
 	}
 	switch {
 	case s.in.DryRun:
@@ -137,20 +132,6 @@ func (s *integrationSave) plan(snap *odb.Snapshot) ([]odb.PlannedChange, error) 
 		err = endpoint.Reject(http.StatusConflict, api.CodeConflict, "%s; wait until the messages are processed, or set abandon", strings.Join(out.Backlog, "; "))
 	}
 	return planned, err
-}
-
-// leftAtSource describes the messages that stay in a folder or broker from which the channel no longer reads.
-func (s *integrationSave) leftAtSource() []string {
-	old := s.stored.Trigger
-	if !s.change.LeavesSource(old) || backlog.HasBuffer(old.Spec) {
-		return []string{}
-	}
-	for _, c := range s.h.Consumers(s.c.Context()).Channels {
-		if c.Channel == old.Name && c.Backlog != nil && c.Backlog.Messages > 0 {
-			return []string{"channel " + old.Name + ": this change leaves " + backlog.WaitingText(c.Backlog.Messages) + " at its previous source"}
-		}
-	}
-	return []string{}
 }
 
 // deploy commits the revision after every node has compiled the package.

@@ -11,6 +11,38 @@ import (
 
 	"signalbox.internal/node/internal/traffic/topics"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	orphansUnknown = message.Template{
+		Code: "backlog_unknown",
+		Text: "cannot determine whether this change {details} waiting messages; check with signalbox topics",
+	}
+	subscriptionEnds = message.Template{
+		Code: "backlog_subscription_ends",
+		Text: "pubsub {name}: this change ends its subscription to {topic}, which has {count} {subject}; the client receives no further messages of that topic",
+	}
+	readingsLost = message.Template{
+		Code: "backlog_readings_lost",
+		Text: "channel {name}: this change {details} {count} {subject} in its buffer; such readings are not delivered, and are reported as a gap",
+	}
+	unknownReadingsLost = message.Template{
+		Code: "backlog_readings_unknown",
+		Text: "channel {name}: this change {details} any waiting messages in its buffer; such readings are not delivered, and are reported as a gap",
+	}
+	nothingWaits = message.Template{
+		Code: "backlog_empty",
+		Text: "channel {name} stops consuming messages; none are waiting",
+	}
+	messagesOrphaned = message.Template{
+		Code: "backlog_orphaned",
+		Text: "channel {name}: this change {details} {count} {subject}; an orphaned backlog is stored but not delivered until you run signalbox topics move {place} CHANNEL",
+	}
+	deletionProposed = message.Template{
+		Code: "backlog_deletion_proposed",
+		Text: "{kind} {name}: its deletion is proposed, but it receives messages until it is deleted here{details}",
+	}
 )
 
 // stoppedConsumer is a channel that stops consuming stored messages, or a client's subscription that ends.
@@ -72,12 +104,12 @@ func plannedStops(snap *odb.Snapshot, changes []odb.Change) (stopped []stoppedCo
 }
 
 // PlannedOrphans returns the warnings about the messages and workflow runs that planned changes would orphan.
-func (k Checker) PlannedOrphans(ctx context.Context, snap *odb.Snapshot, planned []odb.PlannedChange) []string {
-	return append(k.orphanWarnings(ctx, plannedStops(snap, odb.Changes(planned)), "would orphan"), k.OpenRuns(ctx, odb.Changes(planned))...)
+func (k Checker) PlannedOrphans(ctx context.Context, snap *odb.Snapshot, changes []odb.Change) []message.Notice {
+	return append(k.orphanWarnings(ctx, plannedStops(snap, changes), "would orphan"), k.OpenRuns(ctx, changes)...)
 }
 
 // CommittedOrphans returns the warnings about the messages and workflow runs that a revision has orphaned.
-func (k Checker) CommittedOrphans(ctx context.Context, rev odb.Revision) []string {
+func (k Checker) CommittedOrphans(ctx context.Context, rev odb.Revision) []message.Notice {
 	var stopped []stoppedConsumer
 	var changes []odb.Change
 	for _, e := range rev.Changes {
@@ -89,10 +121,10 @@ func (k Checker) CommittedOrphans(ctx context.Context, rev odb.Revision) []strin
 	return append(k.orphanWarnings(ctx, stopped, "orphaned"), k.OpenRuns(ctx, changes)...)
 }
 
-func (k Checker) orphanWarnings(ctx context.Context, stopped []stoppedConsumer, verb string) (warnings []string) {
+func (k Checker) orphanWarnings(ctx context.Context, stopped []stoppedConsumer, verb string) (warnings []message.Notice) {
 	waiting, err := k.waitingIn(ctx, stopped)
 	if err != nil {
-		return []string{unknownOrphans(verb)}
+		return []message.Notice{*orphansUnknown.New("details", verb)}
 	}
 	for _, s := range stopped {
 		n := waiting[s.queue]
@@ -100,14 +132,10 @@ func (k Checker) orphanWarnings(ctx context.Context, stopped []stoppedConsumer, 
 			n = unknownCount
 		}
 		if n != 0 || s.topic != "" {
-			warnings = append(warnings, s.warning(verb, n))
+			warnings = append(warnings, *s.warning(verb, n))
 		}
 	}
 	return warnings
-}
-
-func unknownOrphans(verb string) string {
-	return "cannot determine whether this change " + verb + " waiting messages; check with signalbox topics"
 }
 
 // waitingIn counts the messages by queue, unless no consumer stops.
@@ -138,34 +166,42 @@ func WaitingText(count int64) string {
 	return fmt.Sprintf("%d waiting messages", count)
 }
 
-func (s stoppedConsumer) warning(verb string, waiting int64) string {
+// Waiting returns the parameters count and subject of a sentence about waiting messages, followed by others.
+func Waiting(count int64, pairs ...string) []string {
+	number, subject, _ := strings.Cut(WaitingText(count), " ")
+	return append([]string{"count", number, "subject", subject}, pairs...)
+}
+
+func (s stoppedConsumer) warning(verb string, waiting int64) *message.Notice {
+	params := Waiting(waiting, "name", s.name, "details", verb)
 	switch {
 	case s.topic != "":
-		return fmt.Sprintf("pubsub %s: this change ends its subscription to %s, which has %s; the client receives no further messages of that topic", s.name, s.topic, WaitingText(waiting))
+		return subscriptionEnds.New(append(params, "topic", s.topic)...)
+	case s.buffered && waiting == unknownCount:
+		return unknownReadingsLost.New("name", s.name, "details", verb)
 	case s.buffered && waiting != 0:
-		return "channel " + s.name + ": this change " + verb + " " + lostReadingsText(waiting)
+		return readingsLost.New(params...)
 	case waiting == 0:
-		return "channel " + s.name + " stops consuming messages; none are waiting"
+		return nothingWaits.New("name", s.name)
 	}
-	return fmt.Sprintf("channel %s: this change %s %s; an orphaned backlog is stored but not delivered until you run signalbox topics move %s CHANNEL",
-		s.name, verb, WaitingText(waiting), s.queue)
+	return messagesOrphaned.New(append(params, "place", s.queue)...)
 }
 
 // proposal is the warning for a deletion that a merge or revert only proposes.
-func (s stoppedConsumer) proposal(waiting int64) string {
-	text := s.kind + " " + s.name + ": its deletion is proposed, but it receives messages until it is deleted here"
+func (s stoppedConsumer) proposal(waiting int64) *message.Notice {
+	var loss string
 	switch {
 	case s.topic != "":
-		return text + "; that would end its subscription to " + s.topic + ", which has " + WaitingText(waiting)
+		loss = "; that would end its subscription to " + s.topic + ", which has " + WaitingText(waiting)
 	case s.buffered && waiting != 0:
-		return text + "; that would orphan " + lostReadingsText(waiting)
+		loss = "; that would orphan " + lostReadingsText(waiting)
 	case waiting > 0:
-		return text + "; that would orphan " + WaitingText(waiting)
+		loss = "; that would orphan " + WaitingText(waiting)
 	}
-	return text
+	return deletionProposed.New("kind", s.kind, "name", s.name, "details", loss)
 }
 
 // OpenRuns names the services that changes remove although open workflow runs need them.
-func (k Checker) OpenRuns(ctx context.Context, changes []odb.Change) []string {
+func (k Checker) OpenRuns(ctx context.Context, changes []odb.Change) []message.Notice {
 	return k.Needed.Warnings(ctx, changes)
 }

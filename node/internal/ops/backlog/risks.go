@@ -28,15 +28,18 @@ func (k Checker) Risks(ctx context.Context, snap *odb.Snapshot, items []promotio
 	stopped := plannedStops(snap, odb.Changes(planned))
 	waiting, err := k.waitingIn(ctx, stopped)
 	for _, s := range stopped {
-		n := promotionapi.MergeNotice{Code: codeBacklog, Item: s.kind + "/" + s.name, Message: s.warning("would orphan", waiting[s.queue])}
+		n := promotionapi.MergeNotice{Code: codeBacklog, Item: s.kind + "/" + s.name}
 		if s.topic != "" {
 			n.Code = codeSubscription
 		}
+		warning := s.warning("would orphan", waiting[s.queue])
 		if err != nil {
-			n.Message = n.Item + ": " + unknownOrphans("would orphan")
+			warning = orphansUnknown.New("details", "would orphan")
+			warning.Text = n.Item + ": " + warning.Text
 		} else if proposed[n.Item] {
-			n.Message = s.proposal(waiting[s.queue])
+			warning = s.proposal(waiting[s.queue])
 		}
+		n.Message, n.Cause = warning.Text, warning.Cause
 		risks = append(risks, n)
 	}
 	return risks

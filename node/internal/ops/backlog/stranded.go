@@ -2,7 +2,6 @@ package backlog
 
 import (
 	"context"
-	"fmt"
 	"net/http"
 	"slices"
 	"time"
@@ -13,7 +12,29 @@ import (
 	"signalbox.internal/node/wire/promotionapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/shellword"
+)
+
+var (
+	channelStranded = message.Template{
+		Code: "backlog_stranded",
+		Text: "channel {name}: this change would orphan {count} {subject}; wait until its backlog is delivered, or abandon it with signalbox delete channel {place}",
+	}
+	queueStranded = message.Template{
+		Code: "backlog_stranded_queue",
+		Text: "channel {name}: this change would orphan {count} {subject}; wait until its backlog is delivered, or abandon it with signalbox delete channel {place}; " +
+			"if the target was renamed, set queue_name: {queue} on it",
+	}
+	subscriptionStranded = message.Template{
+		Code: "backlog_stranded_subscription",
+		Text: "pubsub {name}: this change would orphan {count} {subject}; wait until the client has read its subscription to {topic}, " +
+			"or delete the messages with signalbox topics purge {place}",
+	}
+	strandedUnknown = message.Template{
+		Code: "backlog_stranded_unknown",
+		Text: "{kind} {name}: cannot determine whether this change would orphan waiting messages ({details}); try again",
+	}
 )
 
 // removalDelay is how long a processed message may still count as waiting.
@@ -25,30 +46,30 @@ func (k Checker) Stranded(ctx context.Context, snap *odb.Snapshot, changes []odb
 	stopped := slices.DeleteFunc(plannedStops(snap, changes), func(s stoppedConsumer) bool { return s.revoked })
 	waiting, err := k.waitingIn(ctx, stopped)
 	for _, s := range stopped {
-		var problem string
+		var problem *message.Notice
 		switch count := waiting[s.queue]; {
 		case count > 0:
-			problem = "this change would orphan " + WaitingText(count) + "; " + s.advice(snap)
+			problem = s.stranded(snap, count)
 		case err != nil && !s.buffered:
-			problem = fmt.Sprintf("cannot determine whether this change would orphan waiting messages (%v); try again", err)
+			problem = strandedUnknown.New("kind", s.kind, "name", s.name, "details", err.Error())
 		default:
 			continue
 		}
-		notices = append(notices, promotionapi.MergeNotice{Code: "invalid", Item: s.kind + "/" + s.name, Message: s.kind + " " + s.name + ": " + problem})
+		notices = append(notices, promotionapi.MergeNotice{Code: "invalid", Item: s.kind + "/" + s.name, Message: problem.Text, Cause: problem.Cause})
 	}
 	return notices
 }
 
-// advice says how to make the change possible.
-func (s stoppedConsumer) advice(snap *odb.Snapshot) string {
+// stranded says how to make the change possible.
+func (s stoppedConsumer) stranded(snap *odb.Snapshot, count int64) *message.Notice {
 	if s.topic != "" {
-		return "wait until the client has read its subscription to " + s.topic + ", or delete the messages with signalbox topics purge " + shellword.Quote(s.queue)
+		return subscriptionStranded.New(Waiting(count, "name", s.name, "topic", s.topic, "place", shellword.Quote(s.queue))...)
 	}
-	advice := "wait until its backlog is delivered, or abandon it with signalbox delete channel " + shellword.Quote(s.name)
+	params := Waiting(count, "name", s.name, "place", shellword.Quote(s.name))
 	if spec, ok := odb.Find[*odb.ChannelSpec](snap, s.kind, s.name); ok && model.QueueOf(spec) != "" {
-		advice += "; if the target was renamed, set queue_name: " + model.QueueOf(spec) + " on it"
+		return queueStranded.New(append(params, "queue", model.QueueOf(spec))...)
 	}
-	return advice
+	return channelStranded.New(params...)
 }
 
 // CheckConsumers rejects changes that leave messages [Checker.Stranded].
@@ -59,7 +80,7 @@ func (k Checker) CheckConsumers(ctx context.Context, snap *odb.Snapshot, changes
 			return nil
 		}
 		if time.Now().After(deadline) || !backoff.Sleep(ctx, removalDelay/10) {
-			return endpoint.Reject(http.StatusConflict, api.CodeConflict, "nothing was changed: %s", notices[0].Message)
+			return endpoint.RejectWith(http.StatusConflict, api.CodeConflict, &message.Notice{Text: "nothing was changed: " + notices[0].Message, Cause: notices[0].Cause})
 		}
 	}
 }

@@ -37,7 +37,8 @@ func (w *Writer) applyJournaled(c *endpoint.Call, reason string, changes []odb.C
 		out.Changes = append(out.Changes, ChangeOf(e))
 		warnings = append(warnings, w.Warnings.Definition(e.Kind, e.Name, e.After, w.Env.Running())...)
 	}
-	out.Warnings = append(specwarnings.Texts(warnings), w.Backlog.CommittedOrphans(c.Context(), rev)...)
+	out.Consequences, out.Notices = w.Backlog.CommittedOrphans(c.Context(), rev), specwarnings.Notices(warnings)
+	out.Warnings = append(specwarnings.Texts(warnings), Texts(out.Consequences)...)
 	out.Problems = w.ProblemsOf(ChangedBy(rev)...)
 	return out, nil
 }

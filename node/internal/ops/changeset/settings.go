@@ -10,6 +10,9 @@ import (
 
 // CheckRules rejects changes that break a rule for new and changed definitions, also through a variable.
 func (w *Writer) CheckRules(c *endpoint.Call, snap *odb.Snapshot, changes []odb.Change) error {
+	if err := w.Review.Check(snap, changes); err != nil {
+		return err
+	}
 	return w.Adoption.Check(c.Context(), snap, slices.Concat(changes, promote.VariableUsers(snap, changes)))
 }
 

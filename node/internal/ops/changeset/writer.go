@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/backlog"
+	"signalbox.internal/node/internal/ops/consequence"
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/ops/specwarnings"
@@ -35,6 +36,7 @@ type Writer struct {
 	Backlog  backlog.Checker
 	Warnings specwarnings.Checker
 	Tools    mcp.Checker
+	Review   consequence.Reviewer
 
 	abandons bool
 }

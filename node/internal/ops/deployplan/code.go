@@ -45,6 +45,17 @@ func (code Code) Packages() []odb.Package {
 	return out
 }
 
+// Files returns the files of the changed packages, by their version.
+func (code Code) Files() map[string]map[string][]byte {
+	files := map[string]map[string][]byte{}
+	for _, p := range code {
+		if p.Changed {
+			files[p.Hash] = p.Source.Files
+		}
+	}
+	return files
+}
+
 // Named returns the package with a name, or nil.
 func (code Code) Named(name string) *Package {
 	if i := slices.IndexFunc(code, func(p *Package) bool { return p.Name == name }); i >= 0 {

@@ -15,6 +15,12 @@ type originStep struct {
 
 // Reverted lists the revisions of the promotions that a revert or rollback has undone, oldest first.
 func (j Journal) Reverted() []int64 {
+	reverted, _ := j.Undone()
+	return reverted
+}
+
+// Undone is [Journal.Reverted], and also lists the promotions that were undone but are active again.
+func (j Journal) Undone() (reverted, reapplied []int64) {
 	all, steps := merge.Origins{}, map[merge.Key][]originStep{}
 	previous := map[int64]int64{} // by promotion, the latest one from its source at that time
 	undone := map[int64]bool{}    // reverting an earlier promotion restores its origins, but not the source's entry
@@ -38,7 +44,14 @@ func (j Journal) Reverted() []int64 {
 			active[revision] = true
 		}
 	}
-	return slices.DeleteFunc(j.promotions(), func(revision int64) bool { return active[revision] && !undone[revision] })
+	for _, revision := range j.promotions() {
+		if isUndone, wasUndone := undone[revision]; isUndone || !active[revision] {
+			reverted = append(reverted, revision)
+		} else if wasUndone {
+			reapplied = append(reapplied, revision)
+		}
+	}
+	return reverted, reapplied
 }
 
 // changes returns the origins that a record sets, and the zero value for those that it removes.

@@ -22,7 +22,8 @@ func (m *Manager) Drift(c *endpoint.Call) (promotionapi.DriftReport, error) {
 	}
 	out := localChanges(snap, journal.At(snap.Revision()))
 	project.History(c.Env.Store.History).AttributeDrift(c.Context(), journal, out.Items)
-	return promotionapi.DriftReport{Drift: out, Reverted: journal.Reverted()}, nil
+	reverted, reapplied := journal.Undone()
+	return promotionapi.DriftReport{Drift: out, Reverted: reverted, Reapplied: reapplied}, nil
 }
 
 // localChanges omits what was retained when a source's only promotion was reverted. Its origin

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/compare"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/consequence"
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/ops/rehearsal"
@@ -74,6 +75,7 @@ func (m *Manager) newMergeRun(c *endpoint.Call, in promotionapi.MergeRequest) (*
 	if err != nil {
 		return nil, err
 	}
+	r.out.Consequences, _ = m.Changes.Consequences(c, consequence.Change{Before: snap, Changes: r.promotion.Changes, Files: r.copied.Files()})
 	return r, r.describeCode(after)
 }
 
@@ -122,8 +124,8 @@ func (r *mergeRun) plan(snap *odb.Snapshot) (*odb.Snapshot, error) {
 			out.Errors = append(out.Errors, promotionapi.MergeNotice{Code: api.CodeInvalid, Message: fault.Message})
 		}
 	}
-	if r.promotion.Snap != nil { // describeCode has completed the first plan
-		out.Packages, out.MissingVariables = r.out.Packages, r.out.MissingVariables
+	if r.promotion.Snap != nil { // newMergeRun has completed the first plan
+		out.Packages, out.MissingVariables, out.Consequences = r.out.Packages, r.out.MissingVariables, r.out.Consequences
 	}
 	r.out, r.planned = out, resolved.Planned
 	r.promotion = changeset.Promotion{

@@ -1,6 +1,7 @@
 package promotion
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"strconv"
@@ -9,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/compare"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/consequence"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/internal/traffic/topics"
@@ -40,11 +42,23 @@ func (m *Manager) Revert(c *endpoint.Call, in promotionapi.RevertRequest) (promo
 			warning := fmt.Sprintf("revision %d was already reverted; to undo a later promotion, revert its revision", in.Revision)
 			return merge.Result{Warnings: []string{warning}}, before, nil
 		}
+		secrets, changed := m.Changes.Secrets(c), changedIDs(before, after)
 		return merge.Revert(
-			merge.Version{Snapshot: before, Origins: journal.At(in.Revision - 1)},
-			merge.Version{Snapshot: after, Origins: journal.Committed(in.Revision)},
+			merge.Version{Snapshot: secrets.WithCurrentCiphertext(before, now, changed), Origins: journal.At(in.Revision - 1)},
+			merge.Version{Snapshot: secrets.WithCurrentCiphertext(after, now, changed), Origins: journal.Committed(in.Revision)},
 			merge.Version{Snapshot: now, Origins: journal.At(now.Revision())}, in.Answers, topics.Matches), before, nil
 	})
+}
+
+// changedIDs returns the IDs of the definitions that differ between two configurations.
+func changedIDs(before, after *odb.Snapshot) map[string]bool {
+	ids := map[string]bool{}
+	for d := range after.All() {
+		if former, _ := before.Get(d.Kind, d.Name); !bytes.Equal(former.Spec, d.Spec) {
+			ids[d.ID] = true
+		}
+	}
+	return ids
 }
 
 // undoPlanner returns changes of the newest configuration, and the earlier one from which they come.
@@ -65,6 +79,7 @@ func (m *Manager) undo(c *endpoint.Call, in promotionapi.RevertRequest, plan und
 		if out, resolved, err = m.review(c, now, journal, result, true); err != nil {
 			return err
 		}
+		out.Consequences, _ = m.Changes.Consequences(c, consequence.Change{Before: now, Changes: odb.Changes(resolved.Planned)})
 		if out.Packages, err = m.revertedCode(c, now, before, out.Items); err != nil || in.DryRun {
 			return err
 		}

@@ -2,7 +2,6 @@ package promotion
 
 import (
 	"cmp"
-	"fmt"
 	"net/http"
 	"slices"
 
@@ -15,8 +14,15 @@ import (
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/internal/promote"
 	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var codeIsStale = message.Template{
+	Code: "code_uses_removed_name",
+	Text: "the code of service {service} ({line}) still uses {kind}/{name}, which this change {details}",
+}
 
 // review turns the result of a merge or revert into a plan, with every check that needs no write.
 func (m *Manager) review(c *endpoint.Call, snap *odb.Snapshot, journal project.Journal, result merge.Result, reverts bool) (out promotionapi.Merge, resolved promote.Resolved, err error) {
@@ -48,15 +54,19 @@ func (m *Manager) review(c *endpoint.Call, snap *odb.Snapshot, journal project.J
 		Revision: snap.Revision(), Digest: result.Digest(), Items: append([]promotionapi.MergeItem{}, result.Items...), Conflicts: result.Conflicts(),
 		Errors: result.Errors, Risks: result.Risks, Warnings: result.Warnings, Changes: changeset.ChangesOf(resolved.Planned), MissingVariables: resolved.MissingVariables,
 	}
-	isError := func(warning string) bool { return slices.Contains(changeset.NoticeTexts(result.Errors), warning) } // such as a new key mismatch
-	out.Warnings = append(out.Warnings, slices.DeleteFunc(m.Changes.Warnings.Changes(resolved.Planned, resolved.After), isError)...)
+	isError := func(w revisionapi.FieldWarning) bool {
+		return slices.Contains(changeset.NoticeTexts(result.Errors), w.Message)
+	} // such as a new key mismatch
+	warnings := slices.DeleteFunc(m.Changes.Warnings.Changes(resolved.Planned, resolved.After), isError)
+	var stale []message.Notice
 	for _, p := range resolved.Planned {
 		if p.Op == odb.Rename || p.Op == odb.Delete {
-			out.Warnings = append(out.Warnings, m.staleCodeWarnings(snap, resolved.After, p.Change)...)
+			stale = append(stale, m.staleCodeWarnings(snap, resolved.After, p.Change)...)
 		}
 	}
-	out.Warnings = append(out.Warnings, m.ReactivatedFailures(c, snap, resolved.Planned, reverts)...)
-	out.Warnings = append(out.Warnings, m.Changes.Backlog.OpenRuns(c.Context(), changes)...)
+	runs := m.Changes.Backlog.OpenRuns(c.Context(), changes)
+	out.Notices = slices.Concat(specwarnings.Notices(warnings), stale, runs)
+	out.Warnings = slices.Concat(out.Warnings, specwarnings.Texts(warnings), changeset.Texts(stale), m.ReactivatedFailures(c, snap, resolved.Planned, reverts), changeset.Texts(runs))
 	if reverts { // a merge reports these with its packages
 		out.Warnings = append(out.Warnings, m.Changes.Backlog.BrokenRuns(c.Context(), snap, odb.Changes(resolved.Planned))...)
 	}
@@ -64,14 +74,14 @@ func (m *Manager) review(c *endpoint.Call, snap *odb.Snapshot, journal project.J
 }
 
 // staleCodeWarnings names the unchanged code that uses a name which a change removes.
-func (m *Manager) staleCodeWarnings(before, after *odb.Snapshot, change odb.Change) (warnings []string) {
+func (m *Manager) staleCodeWarnings(before, after *odb.Snapshot, change odb.Change) (warnings []message.Notice) {
 	if _, exists := after.Get(change.Kind, change.Name); exists {
 		return nil
 	}
 	for _, ref := range m.Changes.Code.NamedInCode(before, change.Kind, change.Name) {
 		old, _ := odb.Find[*odb.ServiceSpec](before, ref.Kind, ref.Name)
 		if now, ok := odb.Find[*odb.ServiceSpec](after, ref.Kind, ref.Name); ok && old != nil && now.Hash == old.Hash {
-			warnings = append(warnings, fmt.Sprintf("the code of service %s (%s) still uses %s, which this change %ss", ref.Name, ref.Code, change.Key(), change.Op))
+			warnings = append(warnings, *codeIsStale.New("service", ref.Name, "line", ref.Code, "kind", change.Kind, "name", change.Name, "details", string(change.Op)+"s"))
 		}
 	}
 	return warnings
@@ -91,7 +101,7 @@ func rejectPlan(plan promotionapi.Merge, digest string) error {
 		return nil
 	}
 	for _, e := range plan.Errors {
-		p.Errors = append(p.Errors, odb.Fault{Code: e.Code, Message: e.Message})
+		p.Errors = append(p.Errors, odb.Fault{Code: e.Code, Message: e.Message, Cause: e.Cause})
 	}
 	var err error
 	if p.Details, err = endpoint.Marshal(plan); err != nil {

@@ -85,7 +85,9 @@ func (p *part) record(index int, sample string, r rehearse.Result, mask func(str
 	for _, d := range r.Differences {
 		example := rehearsalapi.Example{Sample: name(sample), Line: d.Line}
 		example.Before, example.After = exampleValues(d.Before, d.After, mask)
-		p.Differences.add(rehearsalapi.Difference{Source: s.Name, Target: name(d.Target), Field: name(d.Field), Kind: d.Kind, Count: 1, Example: example})
+		p.Differences.add(rehearsalapi.Difference{
+			Source: s.Name, Target: name(d.Target), Field: name(d.Field), Kind: d.Kind, Count: 1, Example: example, Records: d.Records, Setting: d.Setting,
+		})
 	}
 }
 
@@ -129,6 +131,7 @@ func (list *differences) add(d rehearsalapi.Difference) {
 	for i := range list.Groups {
 		if keyOf(&list.Groups[i]) == key {
 			list.Groups[i].Count += d.Count
+			list.Groups[i].Records += d.Records
 			return
 		}
 	}

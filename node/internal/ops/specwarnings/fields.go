@@ -5,14 +5,55 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"signalbox.internal/node/library/charset"
 	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/protocol"
 	"signalbox.internal/odb/timetable"
+)
+
+var (
+	intervalInMinutes = message.Template{
+		Code: "job_interval_in_minutes",
+		Text: "job {name}: {details}",
+	}
+	runInPast = message.Template{
+		Code: "job_run_in_past",
+		Text: "job {name}: at {time} (zone {zone}) is in the past, so no run is scheduled; use a later time, or signalbox job run to run it now",
+	}
+	fieldIgnored = message.Template{
+		Code: "setting_without_effect",
+		Text: "{kind} {name}: {details}",
+	}
+	nodesList = message.Template{
+		Code: "channel_nodes_list",
+		Text: "channel {name}: nodes does not accept a list, so no node will consume with {nodes}; use all, one or a node's name, and topic.partitions to spread a subscription",
+	}
+	partitionsUnused = message.Template{
+		Code: "channel_partitions_unused",
+		Text: "channel {name}: topic.partitions has no effect with nodes={nodes}; set nodes=all",
+	}
+	partitionsUnordered = message.Template{
+		Code: "channel_partitions_unordered",
+		Text: "channel {name}: its messages have no key, so partitions process them out of order; set topic.partitions=1 if their order matters",
+	}
+	charsetUnknown = message.Template{
+		Code: "channel_charset_unknown",
+		Text: "channel {name}: file.charset {charset} is unknown, so its files will fail; use a name such as windows-1252 or utf-16le",
+	}
+	channelConnectionType = message.Template{
+		Code: "channel_connection_type",
+		Text: "channel {name}: the connection {connection} has type {type}, so the channel will be down; transport={transport} requires a connection of type {choices}",
+	}
+	identityConnectionType = message.Template{
+		Code: "identity_connection_type",
+		Text: "identity {name}: the connection {connection} has type {type}, so every sign-in will fail; use a connection of type ldap",
+	}
 )
 
 // fieldWarnings returns the warnings about a definition that is valid but probably a mistake. The spec is
@@ -67,22 +108,20 @@ func timingWarnings(name string, spec json.RawMessage, now time.Time) []revision
 		return nil
 	}
 	job := odb.JobSpec{Cron: fields.Cron, Interval: fields.Interval, At: fields.At, Zone: fields.Zone, Gap: fields.Gap, Fold: fields.Fold}
-	warning := cmp.Or(job.Warning(), pastWarning(&job, now))
-	switch {
-	case warning == "":
-		return nil
-	case job.Cron != "":
-		return warnAt("/cron", "job "+name+": "+warning)
-	case job.Interval != "":
-		return warnAt("/interval", "job "+name+": "+warning)
+	if warning := job.Warning(); warning != "" {
+		return warnAt("/interval", intervalInMinutes.New("name", name, "details", warning))
 	}
-	return warnAt("/at", "job "+name+": "+warning)
+	if isPast(&job, now) {
+		return warnAt("/at", runInPast.New("name", name, "time", strconv.Quote(job.At), "zone", cmp.Or(job.Zone, "UTC")))
+	}
+	return nil
 }
 
 // Ignored reports the fields that have no effect. It needs the spec as it was sent, because the stored one lacks them.
 func Ignored(kind, name string, spec json.RawMessage) (all []revisionapi.FieldWarning) {
 	for _, f := range odb.IgnoredFields(kind, spec) {
-		all = append(all, revisionapi.FieldWarning{Kind: kind, Name: name, Pointer: f.Pointer, Message: fmt.Sprintf("%s %s: %s", kind, name, f.Message)})
+		n := fieldIgnored.New("kind", kind, "name", name, "details", f.Message)
+		all = append(all, revisionapi.FieldWarning{Kind: kind, Name: name, Pointer: f.Pointer, Message: n.Text, Cause: n.Cause})
 	}
 	return all
 }
@@ -98,29 +137,29 @@ func placementWarnings(name string, spec json.RawMessage) []revisionapi.FieldWar
 	}
 	switch partitioned := channel.Topic.Partitions > 1; {
 	case strings.ContainsAny(channel.Nodes, ", "):
-		return warnAt("/nodes", fmt.Sprintf("channel %s: nodes does not accept a list, so no node will consume with %q; use all, one or a node's name, and topic.partitions to spread a subscription", name, channel.Nodes))
+		return warnAt("/nodes", nodesList.New("name", name, "nodes", strconv.Quote(channel.Nodes)))
 	case partitioned && cmp.Or(channel.Nodes, "all") != "all":
-		return warnAt("/nodes", "channel "+name+": topic.partitions has no effect with nodes="+channel.Nodes+"; set nodes=all")
+		return warnAt("/nodes", partitionsUnused.New("name", name, "nodes", channel.Nodes))
 	case partitioned && channel.Transport == "tcp":
-		return warnAt("/topic/partitions", "channel "+name+": its messages have no key, so partitions process them out of order; set topic.partitions=1 if their order matters")
+		return warnAt("/topic/partitions", partitionsUnordered.New("name", name))
 	}
 	return nil
 }
 
-func channelWarnings(name string, spec json.RawMessage) []string {
+func channelWarnings(name string, spec json.RawMessage) []*message.Notice {
 	var fields struct{ File struct{ Charset string } }
 	if json.Unmarshal(spec, &fields) != nil {
 		return nil
 	}
 	if _, err := charset.UTF8(fields.File.Charset, nil); err != nil {
-		return []string{fmt.Sprintf("channel %s: file.charset %q is unknown, so its files will fail; use a name such as windows-1252 or utf-16le", name, fields.File.Charset)}
+		return []*message.Notice{charsetUnknown.New("name", name, "charset", strconv.Quote(fields.File.Charset))}
 	}
 	return nil
 }
 
 // connectionWarnings reports a channel whose connection cannot feed it. That is not an error,
 // because earlier releases accepted such file channels.
-func connectionWarnings(name string, spec json.RawMessage, after configuration) []string {
+func connectionWarnings(name string, spec json.RawMessage, after configuration) []*message.Notice {
 	var channel struct{ Transport, Connection string }
 	var outgoing struct{ Type string }
 	if json.Unmarshal(spec, &channel) != nil || channel.Connection == "" || json.Unmarshal(after.connection(channel.Connection), &outgoing) != nil {
@@ -136,8 +175,8 @@ func connectionWarnings(name string, spec json.RawMessage, after configuration) 
 	if slices.Contains(needs, has) {
 		return nil
 	}
-	return []string{fmt.Sprintf("channel %s: the connection %s has type %s, so the channel will be down; transport=%s requires a connection of type %s",
-		name, channel.Connection, has, channel.Transport, strings.Join(needs, " or "))}
+	return []*message.Notice{channelConnectionType.New(
+		"name", name, "connection", channel.Connection, "type", has, "transport", channel.Transport, "choices", strings.Join(needs, " or "))}
 }
 
 // fileTypes returns the types of connections that store files.
@@ -151,19 +190,17 @@ func fileTypes() []string {
 	return types
 }
 
-// pastWarning describes a single run whose time has passed, and is empty otherwise.
-func pastWarning(job *odb.JobSpec, now time.Time) string {
+// isPast reports whether a job has a single run whose time has passed.
+func isPast(job *odb.JobSpec, now time.Time) bool {
 	if job.At == "" {
-		return ""
+		return false
 	}
 	table, _ := timetable.New(job.Rule("", nil))
 	if table == nil {
-		return ""
+		return false
 	}
-	if _, due := table.Next(now); due {
-		return ""
-	}
-	return fmt.Sprintf("at %q (zone %s) is in the past, so no run is scheduled; use a later time, or signalbox job run to run it now", job.At, cmp.Or(job.Zone, "UTC"))
+	_, due := table.Next(now)
+	return !due
 }
 
 // Stored returns the warnings about the definitions of a snapshot.
@@ -188,12 +225,11 @@ func storedJobsAndConnections(snap *odb.Snapshot) (all []string) {
 	return all
 }
 
-func identityWarnings(name string, spec json.RawMessage, after configuration) []string {
+func identityWarnings(name string, spec json.RawMessage, after configuration) []*message.Notice {
 	var provider struct{ Connection string }
 	var outgoing struct{ Type string }
 	if json.Unmarshal(spec, &provider) != nil || json.Unmarshal(after.connection(provider.Connection), &outgoing) != nil || outgoing.Type == "ldap" {
 		return nil
 	}
-	return []string{fmt.Sprintf("identity %s: the connection %s has type %s, so every sign-in will fail; use a connection of type ldap",
-		name, provider.Connection, cmp.Or(outgoing.Type, "http"))}
+	return []*message.Notice{identityConnectionType.New("name", name, "connection", provider.Connection, "type", cmp.Or(outgoing.Type, "http"))}
 }

@@ -2,16 +2,22 @@ package specwarnings
 
 import (
 	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 
 	"signalbox.internal/node/service"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
+var markerRejected = message.Template{
+	Code: "channel_marker_rejected",
+	Text: "channel {name}: the service {service} rejects readings in which {value} has a no-value marker, so they will fail; " +
+		"let its input type accept null for that value, and the field errors",
+}
+
 // markerWarnings reports a Modbus channel whose service rejects the readings with a no-value marker.
-func (k Checker) markerWarnings(name string, spec json.RawMessage, after configuration) []string {
+func (k Checker) markerWarnings(name string, spec json.RawMessage, after configuration) []*message.Notice {
 	var channel struct {
 		Transport, Service string
 		Readings           struct {
@@ -24,8 +30,7 @@ func (k Checker) markerWarnings(name string, spec json.RawMessage, after configu
 	}
 	for _, value := range slices.Sorted(maps.Keys(channel.Readings.Values)) {
 		if len(channel.Readings.Values[value].Missing) > 0 && rejectsMarker(k.inputOf(channel.Service, after), value, channel.Readings.Batch != 0) {
-			return []string{fmt.Sprintf("channel %s: the service %s rejects readings in which %s has a no-value marker, so they will fail; "+
-				"let its input type accept null for that value, and the field errors", name, channel.Service, value)}
+			return []*message.Notice{markerRejected.New("name", name, "service", channel.Service, "value", value)}
 		}
 	}
 	return nil

@@ -3,12 +3,27 @@ package specwarnings
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"maps"
 	"slices"
 
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/wire/revisionapi"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	notifierConnectionType = message.Template{
+		Code: "mail_notifier_connection_type",
+		Text: "notifier {name}: the connection {connection} has type {type}, so no mail can be sent; use a connection of type smtp",
+	}
+	notifierWithoutSender = message.Template{
+		Code: "mail_notifier_without_sender",
+		Text: "notifier {name} has no sender, so no mail can be sent; set the sender in the notifier or in its connection {connection}",
+	}
+	filterMatchesNothing = message.Template{
+		Code: "notifier_filter_matches_nothing",
+		Text: "notifier {name}: the filter {details}",
+	}
 )
 
 // mailNotifierWarnings reports a mail notifier that cannot send with its connection.
@@ -23,16 +38,16 @@ func mailNotifierWarnings(name string, spec json.RawMessage, after configuration
 	}
 	switch {
 	case outgoing.Type != "smtp":
-		return warnAt("/connection", fmt.Sprintf("notifier %s: the connection %s has type %s, so no mail can be sent; use a connection of type smtp", name, notifier.Connection, cmp.Or(outgoing.Type, "http")))
+		return warnAt("/connection", notifierConnectionType.New("name", name, "connection", notifier.Connection, "type", cmp.Or(outgoing.Type, "http")))
 	case notifier.From == "" && outgoing.SMTP.From == "":
-		return warnAt("/from", fmt.Sprintf("notifier %s has no sender, so no mail can be sent; set the sender in the notifier or in its connection %s", name, notifier.Connection))
+		return warnAt("/from", notifierWithoutSender.New("name", name, "connection", notifier.Connection))
 	}
 	return nil
 }
 
 // ruleFilterWarnings reports the entries of a notifier's rule filter that match no rule. That is
 // not an error, because the rule may be defined later.
-func ruleFilterWarnings(name string, spec json.RawMessage, after configuration) (all []string) {
+func ruleFilterWarnings(name string, spec json.RawMessage, after configuration) (all []*message.Notice) {
 	var notifier struct{ Rules []string }
 	if json.Unmarshal(spec, &notifier) != nil {
 		return nil
@@ -40,7 +55,7 @@ func ruleFilterWarnings(name string, spec json.RawMessage, after configuration) 
 	added := slices.Collect(maps.Keys(after.given["alert"]))
 	for _, pattern := range notifier.Rules {
 		if err := health.CheckRulePattern(pattern, after.snap, added...); err != nil {
-			all = append(all, fmt.Sprintf("notifier %s: the filter %v", name, err))
+			all = append(all, filterMatchesNothing.New("name", name, "details", err.Error()))
 		}
 	}
 	return all

@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // Plan returns the warnings about the documents of a plan, and about the other definitions that
@@ -31,20 +32,27 @@ func (k Checker) Plan(snap *odb.Snapshot, docs []odb.Document, planned []odb.Pla
 }
 
 // Changes returns the warnings about the changed definitions, given the resulting configuration.
-func (k Checker) Changes(planned []odb.PlannedChange, after *odb.Snapshot) []string {
-	var all []revisionapi.FieldWarning
+func (k Checker) Changes(planned []odb.PlannedChange, after *odb.Snapshot) (all []revisionapi.FieldWarning) {
 	for _, p := range planned {
 		all = append(all, k.fieldWarnings(p.Kind, cmp.Or(p.NewName, p.Name), p.Spec, configurationOf(after))...)
 	}
-	return Texts(all)
+	return all
 }
 
 // warnAt assigns warnings to a field.
-func warnAt(pointer string, messages ...string) (all []revisionapi.FieldWarning) {
-	for _, message := range messages {
-		all = append(all, revisionapi.FieldWarning{Pointer: pointer, Message: message})
+func warnAt(pointer string, notices ...*message.Notice) (all []revisionapi.FieldWarning) {
+	for _, n := range notices {
+		all = append(all, revisionapi.FieldWarning{Pointer: pointer, Message: n.Text, Cause: n.Cause})
 	}
 	return all
+}
+
+// Notices returns warnings without their fields.
+func Notices(warnings []revisionapi.FieldWarning) (notices []message.Notice) {
+	for _, w := range warnings {
+		notices = append(notices, message.Notice{Text: w.Message, Cause: w.Cause})
+	}
+	return notices
 }
 
 // Texts returns each message once, because the changes of two definitions can cause the same warning.

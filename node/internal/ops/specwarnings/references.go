@@ -1,11 +1,17 @@
 package specwarnings
 
 import (
-	"fmt"
+	"strconv"
 
 	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var referenceMissing = message.Template{
+	Code: "planned_reference_missing",
+	Text: "{subject} {name}: {kind} {target} does not exist, so saving will fail; correct the name, or create it first",
+}
 
 // referenceWarnings reports the references of a planned definition that the ODB would reject. They do not fail
 // the plan, because a script may create their targets before it applies the plan's files.
@@ -19,8 +25,8 @@ func referenceWarnings(p odb.PlannedChange, after configuration) (all []revision
 	}
 	for _, ref := range odb.Refs(spec) {
 		if !after.has(ref.Kind, ref.Name) {
-			message := fmt.Sprintf("%s %s: %s %q does not exist, so saving will fail; correct the name, or create it first", p.Kind, p.Name, ref.Kind, ref.Name)
-			all = append(all, revisionapi.FieldWarning{Kind: p.Kind, Name: p.Name, Pointer: ref.Pointer, Message: message})
+			n := referenceMissing.New("subject", p.Kind, "name", p.Name, "kind", ref.Kind, "target", strconv.Quote(ref.Name))
+			all = append(all, revisionapi.FieldWarning{Kind: p.Kind, Name: p.Name, Pointer: ref.Pointer, Message: n.Text, Cause: n.Cause})
 		}
 	}
 	return all

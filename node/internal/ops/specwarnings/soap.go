@@ -4,12 +4,17 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
-	"slices"
 
 	"signalbox.internal/node/internal/payload/soap"
 	"signalbox.internal/node/internal/payload/wsdl"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var wsdlUnsupported = message.Template{
+	Code: "wsdl_partly_supported",
+	Text: "{kind} {name}: soap.wsdl: {details}",
+}
 
 // loadWSDL compiles the WSDL of a definition as the nodes will. It returns nil if there is none.
 func loadWSDL(kind string, raw json.RawMessage) (*wsdl.Service, error) {
@@ -59,14 +64,13 @@ func CheckWSDLs(planned []odb.PlannedChange) error {
 }
 
 // wsdlWarnings names the unsupported constructs in the WSDL of a definition.
-func wsdlWarnings(kind, name string, raw json.RawMessage) []string {
+func wsdlWarnings(kind, name string, raw json.RawMessage) (warnings []*message.Notice) {
 	s, _ := loadWSDL(kind, raw) //nolint:errcheck // CheckWSDL reports this
 	if s == nil {
 		return nil
 	}
-	warnings := slices.Clone(s.Warnings)
-	for i, text := range warnings {
-		warnings[i] = kind + " " + name + ": soap.wsdl: " + text
+	for _, text := range s.Warnings {
+		warnings = append(warnings, wsdlUnsupported.New("kind", kind, "name", name, "details", text))
 	}
 	return warnings
 }

@@ -2,32 +2,35 @@ package specwarnings
 
 import (
 	"encoding/json"
-	"fmt"
 	"slices"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
-const signedSocketWarning = "channel %s: the security definition %s has type hmac, which cannot authenticate a WebSocket connection, so its clients will get 401; use another type"
+var signedSocket = message.Template{
+	Code: "websocket_with_hmac",
+	Text: "channel {name}: the security definition {security} has type hmac, which cannot authenticate a WebSocket connection, so its clients will get 401; use another type",
+}
 
 // socketWarnings reports the hmac definitions that a WebSocket channel lists.
-func socketWarnings(name string, spec json.RawMessage, after configuration) (all []string) {
+func socketWarnings(name string, spec json.RawMessage, after configuration) (all []*message.Notice) {
 	for _, security := range socketSecurity(spec) {
 		if isHMAC(after.spec("security", security)) {
-			all = append(all, fmt.Sprintf(signedSocketWarning, name, security))
+			all = append(all, signedSocket.New("name", name, "security", security))
 		}
 	}
 	return all
 }
 
 // signatureWarnings reports the WebSocket channels outside the change that list an hmac definition.
-func signatureWarnings(name string, spec json.RawMessage, after configuration) (all []string) {
+func signatureWarnings(name string, spec json.RawMessage, after configuration) (all []*message.Notice) {
 	if after.snap == nil || !isHMAC(spec) {
 		return nil
 	}
 	for _, d := range after.snap.Referrers("security", name) {
 		if _, changed := after.given[d.Kind][d.Name]; !changed && slices.Contains(socketSecurity(d.Plain()), name) {
-			all = append(all, fmt.Sprintf(signedSocketWarning, d.Name, name))
+			all = append(all, signedSocket.New("name", d.Name, "security", name))
 		}
 	}
 	return all

@@ -9,15 +9,33 @@ import (
 
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/shellword"
 )
 
 // Needed counts the open runs that need each service, by their workflow. A workflow's runs need that workflow.
 type Needed func(ctx context.Context) (map[string]map[string]int64, error)
 
+var (
+	runsUnknown = message.Template{
+		Code: "open_runs_unknown",
+		Text: "cannot determine whether open workflow runs need the removed services; check with signalbox workflows --state open",
+	}
+	workflowRemoved = message.Template{
+		Code: "workflow_removed",
+		Text: "this change removes the workflow {name}, which has {details}. Its runs continue, but signals and repeated starts under a new name miss them; " +
+			"after a rename, run signalbox workflow migrate {subject} --all --to NEW_NAME",
+	}
+	neededServiceRemoved = message.Template{
+		Code: "workflow_service_removed",
+		Text: "this change removes the service {name}, which open runs of {workflows} need ({details}); " +
+			"keep it deployed until they have finished, or migrate them to a version that does not use it",
+	}
+)
+
 // Warnings names the services that changes remove although open runs need them. It reads the runs only
 // if a service is removed. A nil function reports nothing.
-func (needed Needed) Warnings(ctx context.Context, changes []odb.Change) (warnings []string) {
+func (needed Needed) Warnings(ctx context.Context, changes []odb.Change) (warnings []message.Notice) {
 	var removed []string
 	created := map[string]bool{} // a service can move to another package
 	for _, c := range changes {
@@ -35,7 +53,7 @@ func (needed Needed) Warnings(ctx context.Context, changes []odb.Change) (warnin
 	}
 	workflows, err := needed(ctx)
 	if err != nil {
-		return []string{"cannot determine whether open workflow runs need the removed services; check with signalbox workflows --state open"}
+		return []message.Notice{*runsUnknown.New()}
 	}
 	for _, name := range removed {
 		warnings = append(warnings, describeRemoval(name, workflows[name])...)
@@ -44,7 +62,7 @@ func (needed Needed) Warnings(ctx context.Context, changes []odb.Change) (warnin
 }
 
 // describeRemoval returns the warnings about a removed service, given the open runs that need it, by workflow.
-func describeRemoval(name string, runs map[string]int64) (warnings []string) {
+func describeRemoval(name string, runs map[string]int64) (warnings []message.Notice) {
 	var callers []string
 	var calling int64
 	for _, workflow := range slices.Sorted(maps.Keys(runs)) {
@@ -54,12 +72,10 @@ func describeRemoval(name string, runs map[string]int64) (warnings []string) {
 		}
 	}
 	if own := runs[name]; own > 0 {
-		warnings = append(warnings, fmt.Sprintf("this change removes the workflow %s, which has %s. Its runs continue, but signals and repeated starts under a new name miss them; "+
-			"after a rename, run signalbox workflow migrate %s --all --to NEW_NAME", name, openRunsText(own), shellword.Quote(name)))
+		warnings = append(warnings, *workflowRemoved.New("name", name, "details", openRunsText(own), "subject", shellword.Quote(name)))
 	}
 	if calling > 0 {
-		warnings = append(warnings, fmt.Sprintf("this change removes the service %s, which open runs of %s need (%s); keep it deployed until they have finished, or migrate them to a version that does not use it",
-			name, strings.Join(callers, ", "), openRunsText(calling)))
+		warnings = append(warnings, *neededServiceRemoved.New("name", name, "workflows", strings.Join(callers, ", "), "details", openRunsText(calling)))
 	}
 	return warnings
 }
@@ -73,8 +89,8 @@ func openRunsText(n int64) string {
 
 // removalWarnings returns the warnings about the services that a package no longer has.
 func (d *Deployer) removalWarnings(ctx context.Context, changes []odb.Change) (warnings []engine.Message) {
-	for _, text := range d.needed.Warnings(ctx, changes) {
-		warnings = append(warnings, engine.Message{Text: text})
+	for _, n := range d.needed.Warnings(ctx, changes) {
+		warnings = append(warnings, engine.Message{Text: n.Text})
 	}
 	return warnings
 }

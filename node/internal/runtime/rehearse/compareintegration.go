@@ -60,7 +60,7 @@ type integrationComparison struct {
 
 func (f *findings) compareIntegrations(before, after *integrationRun) {
 	c := integrationComparison{findings: f, before: before, after: after}
-	f.compareJSON(place{field: "settings"}, before.Settings, after.Settings)
+	f.compareJSON(place{field: "settings", setting: true}, before.Settings, after.Settings)
 	records := pairBy(before.Records, after.Records,
 		func(r *reportedRecord) string { return r.File + "\x00" + r.ID },
 		func(r *reportedRecord) string { return r.Key },
@@ -97,18 +97,29 @@ func (c *integrationComparison) compareRejections(p pair) bool {
 	b, a := c.before.record(p.before), c.after.record(p.after)
 	switch {
 	case a.Stage != "" && b.Stage == "":
-		c.add(a.placeOfRejection(), rehearsalapi.NowRejected, absent{}, a.Reason)
+		c.add(a.placeOfRejection(c.nextRecord()), rehearsalapi.NowRejected, absent{}, a.Reason)
+	case b.Stage != "" && a.Stage == "" && !a.hasResults():
+		c.add(b.placeOfRejection(c.nextRecord()), rehearsalapi.NowSkipped, b.Reason, absent{})
 	case b.Stage != "" && a.Stage == "":
-		c.add(b.placeOfRejection(), rehearsalapi.NowAccepted, b.Reason, absent{})
+		c.add(b.placeOfRejection(c.nextRecord()), rehearsalapi.NowAccepted, b.Reason, absent{})
 	}
 	return a.Stage != "" || b.Stage != ""
 }
 
-func (r *reportedRecord) placeOfRejection() place {
-	if target, ok := strings.CutPrefix(r.Stage, "targets."); ok {
-		return place{target: target, line: r.Line}
+func (r *reportedRecord) hasResults() bool {
+	for target := range r.Results {
+		if elementAt(r.Results, target) != nil {
+			return true
+		}
 	}
-	return place{line: r.Line}
+	return false
+}
+
+func (r *reportedRecord) placeOfRejection(record int) place {
+	if target, ok := strings.CutPrefix(r.Stage, "targets."); ok {
+		return place{target: target, line: r.Line, record: record}
+	}
+	return place{line: r.Line, record: record}
 }
 
 // compareTargets reports a changed destination even if no record of the sample reaches it.
@@ -123,7 +134,7 @@ func (c *integrationComparison) compareTargets(t pair) {
 	}
 	b, a := c.before.Targets[t.before], c.after.Targets[t.after]
 	at := place{target: a.Name}
-	c.compareJSON(at.member("settings"), b.destination(), a.destination())
+	c.compareJSON(place{target: a.Name, field: "settings", setting: true}, b.destination(), a.destination())
 	endBefore, endAfter := elementAt(c.before.End, t.before), elementAt(c.after.End, t.after)
 	if endBefore != nil && endAfter != nil || len(c.records) == 0 { // otherwise the records show that the file is added or removed
 		c.compareJSON(at.member(a.Kind), endBefore, endAfter)
@@ -152,7 +163,7 @@ func (c *integrationComparison) compareRecords(at place, target pair) (written [
 		if bytes.Equal(resultsBefore, resultsAfter) {
 			continue
 		}
-		at.line = cmp.Or(a.Line, b.Line)
+		at.line, at.record = cmp.Or(a.Line, b.Line), c.nextRecord()
 		listBefore, _ := decoded(resultsBefore).([]any)
 		listAfter, _ := decoded(resultsAfter).([]any)
 		c.compareLists(at, listBefore, listAfter)

@@ -24,6 +24,9 @@ func keyOf(d Difference) differenceKey { return differenceKey{d.Target, d.Field,
 type findings struct {
 	list           []Difference
 	seen           map[differenceKey]bool
+	records        map[differenceKey]int // how many records have each difference
+	lastRecord     map[differenceKey]int
+	record         int // numbers the records that are being compared
 	count          int // also of those that are not listed
 	omission       omission
 	err            error
@@ -35,6 +38,8 @@ type findings struct {
 type place struct {
 	target, field string
 	line          int
+	record        int  // one-based number of an integration's record; 0 for anything else
+	setting       bool // the field is a setting
 	ordered       bool // the order of members matters, as in XML
 }
 
@@ -53,6 +58,7 @@ type absent struct{}
 func (f *findings) add(at place, kind string, before, after any) {
 	f.count++
 	key := differenceKey{at.target, at.field, kind}
+	f.countRecord(key, at.record)
 	if f.seen[key] || len(f.list) >= maxDifferences && kind != rehearsalapi.NowRejected {
 		return
 	}
@@ -60,7 +66,27 @@ func (f *findings) add(at place, kind string, before, after any) {
 		f.seen = map[differenceKey]bool{}
 	}
 	f.seen[key] = true
-	f.list = append(f.list, Difference{Target: at.target, Field: at.field, Kind: kind, Line: at.line, Before: exampleOf(before), After: exampleOf(after)})
+	f.list = append(f.list, Difference{Target: at.target, Field: at.field, Kind: kind, Line: at.line, Setting: at.setting, Before: exampleOf(before), After: exampleOf(after)})
+}
+
+// countRecord counts a record once for a difference, even if several of its values have that.
+func (f *findings) countRecord(key differenceKey, record int) {
+	if record == 0 || f.lastRecord[key] == record {
+		return
+	}
+	if f.records == nil {
+		f.records, f.lastRecord = map[differenceKey]int{}, map[differenceKey]int{}
+	}
+	if f.seen[key] || len(f.list) < maxDifferences || key.kind == rehearsalapi.NowRejected {
+		f.records[key]++
+		f.lastRecord[key] = record
+	}
+}
+
+// nextRecord returns the number for the place of another record.
+func (f *findings) nextRecord() int {
+	f.record++
+	return f.record
 }
 
 func exampleOf(value any) json.RawMessage {
@@ -93,6 +119,9 @@ func (f *findings) mask(current, proposed *findings) {
 }
 
 func (f *findings) result() Result {
+	for i, d := range f.list {
+		f.list[i].Records = f.records[keyOf(d)]
+	}
 	r := Result{Reason: f.omission.reason, Detail: f.omission.detail, Err: f.err, Differences: f.list, UpToFirstWrite: f.upToFirstWrite, OnlyRead: f.onlyRead}
 	switch {
 	case slices.ContainsFunc(f.list, func(d Difference) bool { return d.Kind == rehearsalapi.NowRejected }):

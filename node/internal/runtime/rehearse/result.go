@@ -37,4 +37,7 @@ type Difference struct {
 	Target, Field, Kind string
 	Line                int
 	Before, After       json.RawMessage // nil if absent; complete, so that the caller can mask secrets before it truncates
+
+	Records int  // how many records of an integration have it
+	Setting bool // Field is a setting of an integration or its target
 }

@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/consequence"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/wire/definitionapi"
 	"signalbox.internal/node/wire/revisionapi"
@@ -72,11 +73,14 @@ func (h Handlers) save(c *endpoint.Call, t target, spec json.RawMessage) (defini
 	if err != nil {
 		return definitionapi.Written{}, endpoint.SpecFaults(err)
 	}
-	ignored := specwarnings.Texts(specwarnings.Ignored(t.kind, t.name, spec))
+	ignored := specwarnings.Ignored(t.kind, t.name, spec)
 	if exists && bytes.Equal(def.Spec, after) {
-		warnings := slices.Concat(ignored, specwarnings.Texts(h.Changes.Warnings.Definition(def.Kind, def.Name, def.Spec, snap)))
+		warnings := slices.Concat(ignored, h.Changes.Warnings.Definition(def.Kind, def.Name, def.Spec, snap))
 		c.Writer.Header().Set("ETag", changeset.ETag(def.Version))
-		return definitionapi.Written{Definition: def.Public(), Running: h.Changes.Runs(def.Revision), Problems: h.Changes.ProblemsOf(def), Warnings: warnings}, nil
+		return definitionapi.Written{
+			Definition: def.Public(), Running: h.Changes.Runs(def.Revision), Problems: h.Changes.ProblemsOf(def),
+			Warnings: specwarnings.Texts(warnings), Notices: specwarnings.Notices(warnings),
+		}, nil
 	}
 	if err := specwarnings.CheckWSDL(t.kind, t.name, after); err != nil {
 		return definitionapi.Written{}, endpoint.SpecFaults(err)
@@ -94,7 +98,7 @@ func (h Handlers) save(c *endpoint.Call, t target, spec json.RawMessage) (defini
 	if err := h.Changes.Tools.Check(c.Context(), snap, []odb.Change{change}, nil); err != nil {
 		return definitionapi.Written{}, endpoint.SpecFaults(err)
 	}
-	return h.written(c, t.reason, change, ignored...)
+	return h.written(c, snap, t.reason, change, ignored...)
 }
 
 // renameDefinition gives a definition another name; what refers to it follows.
@@ -132,7 +136,7 @@ func (h Handlers) renameDefinition(c *endpoint.Call, in definitionapi.RenameDefi
 	if err != nil {
 		return definitionapi.Written{}, err
 	}
-	return h.written(c, reason, odb.Change{Op: odb.Rename, Kind: kind, Name: name, NewName: to, Spec: after, Base: def.Version})
+	return h.written(c, snap, reason, odb.Change{Op: odb.Rename, Kind: kind, Name: name, NewName: to, Spec: after, Base: def.Version})
 }
 
 // basis returns the newest state of a definition when it is what cond says.
@@ -162,15 +166,19 @@ func (h Handlers) deleteDefinition(c *endpoint.Call, in definitionapi.DeleteDefi
 		return revisionapi.Applied{}, err
 	}
 	kind, name := in.Kind, odb.CleanName(in.Name)
-	_, def, err := h.basis(c, kind, name, cond)
+	snap, def, err := h.basis(c, kind, name, cond)
 	if err != nil {
 		return revisionapi.Applied{}, err
 	}
-	return h.Changes.Abandoning().Apply(c, reason, []odb.Change{{Op: odb.Delete, Kind: kind, Name: name, Base: def.Version}})
+	changes := []odb.Change{{Op: odb.Delete, Kind: kind, Name: name, Base: def.Version}}
+	return h.Changes.WithConsequences(c, consequence.Change{Before: snap, Changes: changes}, func() (revisionapi.Applied, error) {
+		return h.Changes.Abandoning().Apply(c, reason, changes)
+	})
 }
 
 // written applies one change and answers with the definition after it.
-func (h Handlers) written(c *endpoint.Call, reason string, change odb.Change, warnings ...string) (definitionapi.Written, error) {
+func (h Handlers) written(c *endpoint.Call, snap *odb.Snapshot, reason string, change odb.Change, warnings ...revisionapi.FieldWarning) (definitionapi.Written, error) {
+	consequences := h.Changes.Review.Consequences(c.Context(), consequence.Change{Before: snap, Changes: []odb.Change{change}})
 	rev, err := h.Changes.Abandoning().Commit(c, reason, []odb.Change{change})
 	name := change.Name
 	switch {
@@ -194,6 +202,11 @@ func (h Handlers) written(c *endpoint.Call, reason string, change odb.Change, wa
 		c.Status = http.StatusCreated
 		c.Writer.Header().Set("Location", api.Prefix+"/definitions/"+url.PathEscape(def.Kind)+"/"+url.PathEscape(def.Name))
 	}
-	warnings = slices.Concat(warnings, specwarnings.Texts(h.Changes.Warnings.Definition(def.Kind, def.Name, def.Spec, c.Env.Running())), h.Changes.Backlog.CommittedOrphans(c.Context(), rev))
-	return definitionapi.Written{Definition: def.Public(), Changed: true, Running: running, Problems: h.Changes.ProblemsOf(changeset.ChangedBy(rev)...), Warnings: warnings}, nil
+	warnings = slices.Concat(warnings, h.Changes.Warnings.Definition(def.Kind, def.Name, def.Spec, c.Env.Running()))
+	orphans := h.Changes.Backlog.CommittedOrphans(c.Context(), rev)
+	return definitionapi.Written{
+		Definition: def.Public(), Changed: true, Running: running, Problems: h.Changes.ProblemsOf(changeset.ChangedBy(rev)...),
+		Warnings: slices.Concat(specwarnings.Texts(warnings), changeset.Texts(orphans)), Notices: specwarnings.Notices(warnings),
+		Consequences: slices.Concat(consequences, orphans),
+	}, nil
 }

@@ -8,11 +8,19 @@ import (
 	"signalbox.internal/node/api/merge"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/consequence"
 	"signalbox.internal/node/internal/ops/project"
+	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var secretLost = message.Template{
+	Code: "restored_secret_unreadable",
+	Text: "{kind}/{name}: its secret was encrypted with a key that has since been deleted and must be entered again",
+}
 
 // rollback restores the state of an earlier revision in a new one.
 func (h Handlers) rollback(c *endpoint.Call, in wire.Body[revisionapi.RollbackRequest]) (revisionapi.Applied, error) {
@@ -42,33 +50,40 @@ func (h Handlers) rollBackTo(c *endpoint.Call, now, target *odb.Snapshot, in rev
 	if err != nil {
 		return revisionapi.Applied{}, err
 	}
-	notes := slices.Concat(retained, changeset.NoticeTexts(h.Changes.Secrets(c).Restored(now, planned)), h.Promotions.ReactivatedFailures(c, now, planned, false))
+	restored := changeset.Notices(h.Changes.Secrets(c).Restored(now, planned))
+	notes := slices.Concat(retained, changeset.Texts(restored), h.Promotions.ReactivatedFailures(c, now, planned, false))
 	p := changeset.Promotion{Snap: now, Changes: odb.Changes(planned)}
 	notes = append(notes, h.Changes.Backlog.BrokenRuns(c.Context(), now, p.Changes)...)
 	if len(planned) > 0 {
 		notes = append(notes, h.Changes.WithOrigins(c, &p, lastAttempt, func(j project.Journal) merge.Origins { return j.At(target.Revision()) })...)
 	}
+	change := consequence.Change{Before: now, Changes: p.Changes}
 	switch {
 	case in.DryRun:
 		if err := cmp.Or(odb.CheckGrowth(now, p.Changes), h.Changes.CheckSupport(c, p.Changes), h.Changes.Backlog.CheckConsumers(c.Context(), now, p.Changes)); err != nil {
 			return revisionapi.Applied{}, err
 		}
-		warnings := slices.Concat(h.lostSecrets(target, planned), notes, h.Changes.Backlog.PlannedOrphans(c.Context(), now, planned), h.Changes.Warnings.Changes(planned, target))
-		return revisionapi.Applied{Revision: now.Revision(), Changes: changeset.ChangesOf(planned), DryRun: true, Running: h.Changes.Runs(now.Revision()), Warnings: warnings}, nil
+		consequences, orphans := h.Changes.Consequences(c, change)
+		lost, warnings := h.lostSecrets(target, planned), h.Changes.Warnings.Changes(planned, target)
+		return revisionapi.Applied{
+			Revision: now.Revision(), Changes: changeset.ChangesOf(planned), DryRun: true, Running: h.Changes.Runs(now.Revision()),
+			Warnings: slices.Concat(changeset.Texts(lost), notes, orphans, specwarnings.Texts(warnings)),
+			Notices:  slices.Concat(restored, specwarnings.Notices(warnings)), Consequences: slices.Concat(consequences, lost),
+		}, nil
 	case len(planned) == 0:
 		out := h.Changes.Unchanged(now)
 		out.Warnings = notes
 		return out, nil
 	}
-	out, err := h.Changes.Promote(c, in.Reason, p)
-	out.Warnings = slices.Concat(out.Warnings, notes)
+	out, err := h.Changes.WithConsequences(c, change, func() (revisionapi.Applied, error) { return h.Changes.Promote(c, in.Reason, p) })
+	out.Warnings, out.Notices = slices.Concat(out.Warnings, notes), slices.Concat(out.Notices, restored)
 	return out, err
 }
 
 // lostSecrets warns of definitions that a roll-back brings back with secrets whose
 // key was taken away since: they have to be given again.
-func (h Handlers) lostSecrets(target *odb.Snapshot, planned []odb.PlannedChange) []string {
-	var out []string
+func (h Handlers) lostSecrets(target *odb.Snapshot, planned []odb.PlannedChange) []message.Notice {
+	var out []message.Notice
 	known := h.Keys.IDs()
 	for _, p := range planned {
 		def, ok := target.Get(p.Kind, cmp.Or(p.NewName, p.Name))
@@ -76,7 +91,7 @@ func (h Handlers) lostSecrets(target *odb.Snapshot, planned []odb.PlannedChange)
 			continue
 		}
 		if slices.ContainsFunc(changeset.KeysIn(def.Spec), func(id string) bool { return !slices.Contains(known, id) }) {
-			out = append(out, def.Key()+": its secret was encrypted with a key that has since been deleted and must be entered again")
+			out = append(out, *secretLost.New("kind", def.Kind, "name", def.Name))
 		}
 	}
 	return out

@@ -49,6 +49,8 @@ func describeCertificates(_ *endpoint.Call, in wire.Body[nodeapi.CertificateText
 			Serial: leaf.SerialNumber.Text(16),
 			From:   leaf.NotBefore.UTC(),
 			Until:  leaf.NotAfter.UTC(),
+
+			Subject: cmp.Or(leaf.Subject.CommonName, leaf.Subject.String()),
 		}
 	}
 	return api.List[nodeapi.CertificateDescription]{Items: items}, nil
@@ -67,7 +69,7 @@ func leafOf(all []*x509.Certificate) *x509.Certificate {
 	return slices.MaxFunc(leaves, func(a, b *x509.Certificate) int { return a.NotBefore.Compare(b.NotBefore) })
 }
 
-func (h Handlers) readCertificateFiles(_ *endpoint.Call, in wire.Body[nodeapi.CertificateUpload]) (nodeapi.UploadedCertificate, error) {
+func (h Handlers) readCertificateFiles(c *endpoint.Call, in wire.Body[nodeapi.CertificateUpload]) (nodeapi.UploadedCertificate, error) {
 	if len(in.Body.Files) > maxFiles {
 		return nodeapi.UploadedCertificate{}, odb.Faults{{Pointer: "/files", Message: fmt.Sprintf("must have at most %d files", maxFiles)}}.Err("read", "certificate")
 	}
@@ -75,8 +77,9 @@ func (h Handlers) readCertificateFiles(_ *endpoint.Call, in wire.Body[nodeapi.Ce
 	if problem != nil {
 		return nodeapi.UploadedCertificate{Problem: problem}, nil
 	}
+	name := cmp.Or(odb.CleanName(in.Body.Name), renewedBy(c.Env.Running(), leafOf(found.Certificates)))
 	if len(found.Keys) == 0 {
-		out := nodeapi.UploadedCertificate{Name: nameFor(in.Body.Name, leafOf(found.Certificates))}
+		out := nodeapi.UploadedCertificate{Name: nameFor(name, leafOf(found.Certificates))}
 		for _, c := range found.Certificates {
 			out.Certificate += toPEM("CERTIFICATE", c.Raw)
 		}
@@ -86,7 +89,7 @@ func (h Handlers) readCertificateFiles(_ *endpoint.Call, in wire.Body[nodeapi.Ce
 	if err != nil {
 		return nodeapi.UploadedCertificate{Problem: uploadProblem("certificate_key_mismatch", "", err.Error())}, nil //nolint:nilerr // unusable files are a result
 	}
-	out := nodeapi.UploadedCertificate{Name: nameFor(in.Body.Name, pair.Leaf)}
+	out := nodeapi.UploadedCertificate{Name: nameFor(name, pair.Leaf)}
 	for _, der := range pair.Certificate {
 		out.Certificate += toPEM("CERTIFICATE", der)
 	}
@@ -157,6 +160,27 @@ func uploadProblem(code, file, text string) *base.Notice {
 		cause.Params = map[string]string{"file": file}
 	}
 	return &base.Notice{Text: text, Cause: cause}
+}
+
+// renewedBy returns the name of the uploaded certificate whose hosts a new one covers, with the same type of key.
+// It is empty if there is none. snap can be nil.
+func renewedBy(snap *odb.Snapshot, leaf *x509.Certificate) string {
+	if snap == nil {
+		return ""
+	}
+	isLost := func(host string) bool { return !slices.Contains(keypair.Names(leaf), host) }
+	for _, d := range odb.Each[*odb.CertificateSpec](snap) {
+		found, err := keypair.Read([]byte(d.S.Certificate))
+		if err != nil || len(found.Certificates) == 0 || !d.S.Enabled || d.S.ACME.Active() {
+			continue
+		}
+		former := leafOf(found.Certificates)
+		hosts := keypair.Names(former)
+		if len(hosts) > 0 && !slices.ContainsFunc(hosts, isLost) && former.PublicKeyAlgorithm == leaf.PublicKeyAlgorithm {
+			return d.Name
+		}
+	}
+	return ""
 }
 
 // nameFor returns the requested name, or else one that is derived from the certificate's first host.

@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/consequence"
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/runtime/engine"
 	"signalbox.internal/node/internal/traffic/outgoing"
@@ -64,6 +65,8 @@ func (h Handlers) checkPackages(c *endpoint.Call, in wire.Body[serviceapi.CheckR
 	for i, p := range checked {
 		p.Warnings = append(p.Warnings, h.Changes.Code.Warnings(snap, p.Services, waiting)...)
 		items[i] = checkedOf(p)
+		change := consequence.Change{Before: snap, Changes: p.Changes, Files: map[string]map[string][]byte{p.Hash: sources[i].Files}}
+		items[i].Consequences, _ = h.Changes.Consequences(c, change)
 	}
 	return api.List[serviceapi.CheckedPackage]{Items: items}, nil
 }

@@ -1,6 +1,7 @@
 package serviceadmin
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"net/http"
@@ -11,6 +12,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/consequence"
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/internal/telemetry/events"
@@ -18,6 +20,7 @@ import (
 	"signalbox.internal/node/wire/serviceapi"
 	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
 
 // deploy deploys packages and answers when this node runs them.
@@ -114,11 +117,29 @@ func (h Handlers) rollbackService(c *endpoint.Call, in wire.NameAndBody[servicea
 		return serviceapi.Deployed{}, err
 	}
 	waiting := h.Changes.Backlog.Sample(c.Context(), spec.Package)
+	consequences := h.rollbackConsequences(c, spec.Package, hash)
 	result, err := h.Deployer.Activate(c.Context(), hash, c.Actor(), reason)
 	if err != nil {
 		return serviceapi.Deployed{}, deployplan.Problem(c, err)
 	}
-	return h.deployed(c, result, reason, waiting), nil
+	out := h.deployed(c, result, reason, waiting)
+	out.Consequences = consequences
+	return out, nil
+}
+
+// rollbackConsequences says what a stored version of a package does differently from the active one.
+func (h Handlers) rollbackConsequences(c *endpoint.Call, pkg, hash string) []message.Notice {
+	change := consequence.Change{Before: c.Env.Running()}
+	if change.Before == nil {
+		return nil
+	}
+	for _, d := range odb.Each[*odb.ServiceSpec](change.Before) {
+		if d.S.Package == pkg {
+			spec := bytes.ReplaceAll(d.Spec, []byte(d.S.Hash), []byte(hash))
+			change.Changes = append(change.Changes, odb.Change{Op: odb.Update, Kind: d.Kind, Name: d.Name, Spec: spec})
+		}
+	}
+	return h.Changes.Review.Consequences(c.Context(), change)
 }
 
 // versionBefore finds in the change log what the service ran before.

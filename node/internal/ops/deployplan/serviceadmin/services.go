@@ -7,6 +7,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
+	"signalbox.internal/node/internal/integration/compare"
 	"signalbox.internal/node/internal/runtime/deploy"
 	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire"
@@ -187,6 +188,13 @@ func (h Handlers) showSource(c *endpoint.Call, in serviceapi.ShowSourceInput) (s
 	out.Generated = map[string]api.File{}
 	for path, content := range h.Deployer.GeneratedFiles(src) {
 		out.Generated[path] = api.NewFile(content)
+	}
+	if in.Against != "" {
+		earlier, err := h.Changes.Code.ActiveFiles(c, in.Against)
+		if err != nil {
+			return serviceapi.Source{}, err
+		}
+		out.Integration = compare.Packages(earlier, deploy.PublicFiles(src.Files))
 	}
 	return out, nil
 }

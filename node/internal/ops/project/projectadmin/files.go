@@ -6,6 +6,7 @@ import (
 
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/consequence"
 	"signalbox.internal/node/internal/ops/specwarnings"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/projectapi"
@@ -56,8 +57,11 @@ func (h Handlers) planOf(c *endpoint.Call, snap *odb.Snapshot, planned []odb.Pla
 	if err := h.Changes.CheckSupport(c, odb.Changes(planned)); err != nil {
 		return projectapi.Plan{}, err
 	}
-	texts := append(specwarnings.Texts(warnings), h.Changes.Backlog.PlannedOrphans(c.Context(), snap, planned)...)
-	return projectapi.Plan{Revision: snap.Revision(), Changes: changeset.ChangesOf(planned), Warnings: texts, FieldWarnings: warnings}, nil
+	consequences, orphans := h.Changes.Consequences(c, consequence.Change{Before: snap, Changes: odb.Changes(planned)})
+	return projectapi.Plan{
+		Revision: snap.Revision(), Changes: changeset.ChangesOf(planned),
+		Warnings: append(specwarnings.Texts(warnings), orphans...), FieldWarnings: warnings, Consequences: consequences,
+	}, nil
 }
 
 // applyFiles makes the configuration what the files say: one revision or nothing.
@@ -82,10 +86,11 @@ func (h Handlers) applyFiles(c *endpoint.Call, in wire.Body[projectapi.ApplyRequ
 	}
 	if len(planned) == 0 {
 		out := h.Changes.Unchanged(snap)
-		out.Warnings = specwarnings.Texts(warnings)
+		out.Warnings, out.Notices = specwarnings.Texts(warnings), specwarnings.Notices(warnings)
 		return out, nil
 	}
-	return h.Changes.Apply(c, reason, odb.Changes(planned))
+	change := consequence.Change{Before: snap, Changes: odb.Changes(planned)}
+	return h.Changes.WithConsequences(c, change, func() (revisionapi.Applied, error) { return h.Changes.Apply(c, reason, change.Changes) })
 }
 
 // export writes definitions as files do.

@@ -10,6 +10,7 @@ import (
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/autobackup"
 	"signalbox.internal/node/internal/ops/changeset"
+	"signalbox.internal/node/internal/ops/consequence"
 	"signalbox.internal/node/internal/ops/deployplan"
 	"signalbox.internal/node/internal/ops/project"
 	"signalbox.internal/node/internal/promote"
@@ -75,12 +76,13 @@ func (h Handlers) planProject(c *endpoint.Call, snap *odb.Snapshot, in projectap
 	if err != nil {
 		return projectapi.Plan{}, err
 	}
-	planned, warnings := plan.Planned, slices.Concat(plan.Warnings, plan.Harms)
-	warnings = append(warnings, h.Changes.Backlog.PlannedOrphans(c.Context(), snap, planned)...)
+	planned := plan.Planned
+	consequences, orphans := h.Changes.Consequences(c, consequence.Change{Before: snap, Changes: odb.Changes(planned), Files: code.Files()})
+	warnings := slices.Concat(plan.Warnings, plan.Harms, orphans)
 	if in.Source != nil {
 		warnings = append(warnings, h.Changes.WithOrigins(c, &changeset.Promotion{Snap: snap, Source: in.Source}, false, func(project.Journal) merge.Origins { return nil })...)
 	}
-	out := projectapi.Plan{Revision: snap.Revision(), Changes: changeset.ChangesOf(planned), Warnings: warnings, FieldWarnings: plan.Fields}
+	out := projectapi.Plan{Revision: snap.Revision(), Changes: changeset.ChangesOf(planned), Warnings: warnings, FieldWarnings: plan.Fields, Consequences: consequences}
 	after, waiting := promote.After(snap, planned), h.Changes.Backlog.Sample(c.Context(), code.ChangedNames()...)
 	if err := code.MissingUserConfig(snap, planned).Err("plan", ""); err != nil {
 		return projectapi.Plan{}, err
@@ -187,7 +189,8 @@ func (p *projectApply) commitOn(now *odb.Snapshot, lastAttempt bool) (err error)
 			return merge.Replaced(p.Input, next.Changes)
 		})
 	}
-	p.out, err = p.h.Changes.Promote(p.c, p.reason, next)
+	change := consequence.Change{Before: p.snap, Changes: next.Changes, Files: p.code.Files()}
+	p.out, err = p.h.Changes.WithConsequences(p.c, change, func() (revisionapi.Applied, error) { return p.h.Changes.Promote(p.c, p.reason, next) })
 	if len(p.Planned) == 0 {
 		p.out.Warnings = p.Warnings
 	}

@@ -1,0 +1,145 @@
+package consequence
+
+import (
+	"cmp"
+	"context"
+	"reflect"
+	"slices"
+	"strconv"
+
+	"signalbox.internal/node/internal/integration/editor"
+	"signalbox.internal/node/internal/integration/generate"
+	"signalbox.internal/node/internal/integration/model"
+	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+// PositionField is the consequence of another field for an integration's position.
+var PositionField = message.Template{
+	Code: "position_field_changed",
+	Text: "a stored position belongs to the former field, so runs fail until you confirm or set it on the integration's page",
+}
+
+var (
+	codeUnknown = message.Template{
+		Code: "change_code_unknown",
+		Text: "What the other version of {name} does to its targets is unknown, because its files cannot be read now.",
+	}
+	integrationSourceChanges = message.Template{
+		Code: "change_integration_source",
+		Text: "The integration {name} then reads from {after} instead of {before}.",
+	}
+	positionRemoved = message.Template{
+		Code: "change_position_removed",
+		Text: "Each run of the integration {name} then delivers all records, including those that it has delivered before.",
+	}
+	recordsRepeated = message.Template{
+		Code: "change_records_repeated",
+		Text: "The integration {name} forgets which records it has delivered (keys: {count}), so its targets get them again.",
+	}
+	recordsUnknown = message.Template{
+		Code: "change_records_unknown",
+		Text: "The integration {name} forgets which records it has delivered, so its targets get them again. How many is unknown, because its keys cannot be read now.",
+	}
+	approvalRemoved = message.Template{
+		Code: "change_approval_removed",
+		Text: "The integration {name} then delivers records without asking for an approval.",
+	}
+	checksRemoved = message.Template{
+		Code: "change_checks_removed",
+		Text: "The integration {name} loses a filter or check, so its targets then also get the records that it holds back now.",
+	}
+)
+
+// reviewIntegrations compares the models of the packages that get another version.
+func (r *review) reviewIntegrations(ctx context.Context) {
+	compared := map[string]bool{}
+	for _, e := range r.edits {
+		before, after := specs[*odb.ServiceSpec](e)
+		if before == nil || after == nil || before.Hash == after.Hash || compared[after.Package] {
+			continue
+		}
+		compared[after.Package] = true
+		had, errBefore := r.modelOf(ctx, before.Hash)
+		has, errAfter := r.modelOf(ctx, after.Hash)
+		if cmp.Or(errBefore, errAfter) != nil {
+			r.state(codeUnknown, "name", after.Package)
+		} else if had != nil && has != nil {
+			r.reviewIntegration(ctx, edit{kind: "integration", name: after.Package}, *had, *has)
+		}
+	}
+}
+
+// modelOf returns nil for a version that is lost or is no integration.
+func (r *review) modelOf(ctx context.Context, hash string) (*model.Model, error) {
+	files, isProposed := r.files[hash]
+	if !isProposed && hash != "" {
+		stored, err := r.Source(ctx, hash)
+		if err != nil && odb.KindOf(err) != odb.NotFound {
+			return nil, err
+		}
+		files = stored.Files
+	}
+	var parsed *model.Model
+	if m, err := generate.Parse(files[model.File]); err == nil && files[model.File] != nil {
+		parsed = &m
+	}
+	return parsed, nil
+}
+
+func (r *review) reviewIntegration(ctx context.Context, e edit, before, after model.Model) {
+	from, to := r.jobSource(before.Source), r.jobSource(after.Source)
+	r.stateIf(from != to && from != "" && to != "", e, integrationSourceChanges, "before", from, "after", to)
+	had, has := generate.PositionOf(before.Source), generate.PositionOf(after.Source)
+	switch {
+	case had == nil:
+	case has == nil:
+		r.stateIf(to != "", e, positionRemoved)
+	case had.Field != has.Field || had.Type != has.Type:
+		r.stateOf(e, PositionField)
+	}
+	r.stateIf(before.Asks() && !after.Asks(), e, approvalRemoved)
+	r.stateIf(countGuards(after) < countGuards(before), e, checksRemoved)
+	r.reviewMemory(ctx, e, before, after)
+	r.reviewTargets(e, before, after)
+}
+
+// jobSource names the connection that an integration's job reads. It is empty for a channel.
+func (r *review) jobSource(s model.Source) string {
+	switch {
+	case s.Query != nil:
+		return r.renamed(kindOutgoing, s.Query.Connection)[0]
+	case s.Request != nil:
+		return r.renamed(kindOutgoing, s.Request.Connection)[0]
+	}
+	return ""
+}
+
+// countGuards counts the filters and the checks that reject.
+func countGuards(m model.Model) int {
+	return len(slices.DeleteFunc(slices.Clone(m.Steps), func(s model.Step) bool { return s.Filter == nil && (s.Check == nil || s.Asks()) }))
+}
+
+// selectsOtherRecords reports whether a version may omit records that the earlier one delivers.
+func selectsOtherRecords(before, after model.Model) bool {
+	isNewFilter := func(s model.Step) bool {
+		return s.MaySkip() && !slices.ContainsFunc(before.Steps, func(other model.Step) bool { return reflect.DeepEqual(s, other) })
+	}
+	sameRead := reflect.DeepEqual(before.Source.Query, after.Source.Query) && reflect.DeepEqual(before.Source.Request, after.Source.Request)
+	return !sameRead || slices.ContainsFunc(after.Steps, isNewFilter)
+}
+
+func (r *review) reviewMemory(ctx context.Context, e edit, before, after model.Model) {
+	effect := editor.MemoryEffect(before, after)
+	forgets := effect == integrationapi.MemoryRestarts || effect == integrationapi.MemoryDeleted
+	service, exists := r.before.Get(kindService, generate.ServiceName(before))
+	if !forgets || !exists || before.ChangedStep() == nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	keys, err := r.RememberedKeys(ctx, service)
+	r.stateIf(err != nil, e, recordsUnknown)
+	r.stateIf(err == nil && keys > 0, e, recordsRepeated, "count", strconv.Itoa(keys))
+}

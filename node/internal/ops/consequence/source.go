@@ -1,0 +1,127 @@
+package consequence
+
+import (
+	"cmp"
+	"slices"
+
+	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
+)
+
+var (
+	sourceChanges = message.Template{
+		Code: "change_source",
+		Text: "{kind}/{name} then reads from {after} instead of {before}. What arrives only at the former source is not processed.",
+	}
+	sourceDeletesFiles = message.Template{
+		Code: "change_source_deletes_files",
+		Text: "The channel {name} then deletes each file from {connection} after processing it, and retains no copy.",
+	}
+	sourceDeletesMail = message.Template{
+		Code: "change_source_deletes_mail",
+		Text: "The channel {name} then deletes each mail from {connection} after processing it.",
+	}
+	sourceDeletesRows = message.Template{
+		Code: "change_source_deletes_rows",
+		Text: "The channel {name} then deletes each row from the table {table} after processing it.",
+	}
+	sourceForgets = message.Template{
+		Code: "change_source_forgets",
+		Text: "The channel {name} then tracks its progress differently, so it can process earlier messages again, or skip waiting ones.",
+	}
+	signaturesIgnored = message.Template{
+		Code: "change_signatures_ignored",
+		Text: "The channel {name} then also accepts files without a valid PGP signature.",
+	}
+	pgpKeysChange = message.Template{
+		Code: "change_pgp_keys",
+		Text: "The channel {name} then requires other PGP keys. Files that are encrypted or signed as before fail.",
+	}
+	deliveryUnreliable = message.Template{
+		Code: "change_qos_0",
+		Text: "The channel {name} then loses the messages that arrive while it is not connected.",
+	}
+	orderLost = message.Template{
+		Code: "change_order_lost",
+		Text: "The channel {name} then processes several messages at a time, so a later one can overtake an earlier one.",
+	}
+	valuesRemoved = message.Template{
+		Code: "change_values_removed",
+		Text: "The channel {name} then no longer reads these values: {names}.",
+	}
+)
+
+// sourceNames returns what a channel reads within its connection.
+func sourceNames(s *odb.ChannelSpec) []string {
+	switch s.Transport {
+	case "file":
+		return []string{s.File.Pattern}
+	case odb.TransportTopic:
+		return []string{s.Topic.Name}
+	case "amqp":
+		return []string{s.AMQP.Queue}
+	case "mqtt":
+		return s.MQTT.Topics
+	case "kafka":
+		return s.Kafka.Topics
+	case "sql":
+		return []string{s.SQL.Table}
+	case "imap":
+		return []string{s.IMAP.Folder}
+	}
+	return nil
+}
+
+// reviewSource compares what a channel reads, and what it does to its source.
+func (r *review) reviewSource(e edit) {
+	before, after := specs[*odb.ChannelSpec](e)
+	sameConnection := slices.Equal(r.renamed(kindOutgoing, before.Connection), r.renamed(kindOutgoing, after.Connection))
+	readsAllFiles := after.Transport == "file" && after.File.Pattern == "*"
+	readsLess := !readsAllFiles && len(without(sourceNames(before), sourceNames(after))) > 0
+	moves := before.Transport != after.Transport || !sameConnection || readsLess
+	r.stateIf(moves, e, sourceChanges, "before", addressOf(e.before), "after", addressOf(e.after))
+	r.stateIf(e.becomes("file.after", "delete"), e, sourceDeletesFiles, "connection", after.Connection)
+	r.stateIf(e.becomes("imap.after", "delete"), e, sourceDeletesMail, "connection", after.Connection)
+	r.stateIf(!deletesRows(before) && deletesRows(after), e, sourceDeletesRows, "table", after.SQL.Table)
+	if before.Transport != after.Transport {
+		return
+	}
+	r.stateIf(!moves && forgetsProgress(e), e, sourceForgets)
+	r.stateIf(after.Transport == "mqtt" && before.MQTT.QoS > 0 && after.MQTT.QoS == 0, e, deliveryUnreliable)
+	r.stateIf(before.MaxInFlight == 1 && after.MaxInFlight > 1, e, orderLost)
+	r.stateEach(slices.Concat(
+		without(e.before.list("modbus.registers.@keys"), e.after.list("modbus.registers.@keys")),
+		without(e.before.list("opcua.nodes.@keys"), e.after.list("opcua.nodes.@keys")),
+	), e, valuesRemoved)
+	r.stateIf(len(before.PGP.Verify) > 0 && len(after.PGP.Verify) == 0, e, signaturesIgnored)
+	losesSenders := len(after.PGP.Verify) > 0 && r.rejectsFormerKeys(before.PGP.Verify, after.PGP.Verify)
+	r.stateIf(losesSenders || r.rejectsFormerKeys(before.PGP.Decrypt, after.PGP.Decrypt), e, pgpKeysChange)
+}
+
+func (r *review) rejectsFormerKeys(before, after []string) bool {
+	if len(before) == 0 {
+		return len(after) > 0
+	}
+	return len(without(r.renamed(kindSecurity, before...), r.renamed(kindSecurity, after...))) > 0
+}
+
+func deletesRows(s *odb.ChannelSpec) bool {
+	return s.Transport == "sql" && s.SQL.Mode == "claim" && s.SQL.DoneColumn == ""
+}
+
+// forgetsProgress reports whether a channel loses its record of what it has processed.
+func forgetsProgress(e edit) bool {
+	before, after := specs[*odb.ChannelSpec](e)
+	switch before.Transport {
+	case "file":
+		return before.File.After == "keep" && after.File.After != "keep"
+	case "imap":
+		leftMail := before.IMAP.After == "keep" || before.IMAP.After == "flag"
+		return leftMail && (before.IMAP.After != after.IMAP.After || before.IMAP.Flag != after.IMAP.Flag)
+	case "kafka": // the default group follows a rename
+		return cmp.Or(before.Kafka.Group, e.name) != cmp.Or(after.Kafka.Group, e.name)
+	case "sql":
+		return e.differs("sql.mode", "sql.position_column", "sql.done_column")
+	}
+	return e.differs("mqtt.client_id", "mqtt.shared_group")
+}
