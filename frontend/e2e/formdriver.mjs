@@ -105,8 +105,9 @@ async function reviewAndSave(next) {
   }
   const draft = storage()
   await click(byText('.foot button', 'Review and save'))
-  await done('the review', () => /Ready to save|warnings? before you save/.test(dialog()?.textContent ?? ''))
+  await done('the review', () => /Ready to save|warnings? before you save|consequences? of the change/.test(dialog()?.textContent ?? ''))
   const review = dialog().textContent
+  for (const box of dialog().querySelectorAll('.consequences input')) await click(box)
   await click(dialog().querySelector('button[type=submit]'))
   await done('the save', () => !dialog() && !document.getElementById('name'))
   if (next) location.hash = next

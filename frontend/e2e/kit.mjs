@@ -54,6 +54,7 @@ export async function makeKit({ node, console: bin, ui, shots, short = false, th
   context.setDefaultTimeout(patience)
   const broken = []
   watch(page, broken)
+  await confirmConsequences(page)
 
   const kit = {
     node, rig, up, desktop, context, page, browser: rig.browser, shots, short, say, until, media, broken, area: 'start', id: '', cluster: rig.cluster, stop: rig.stop,
@@ -99,6 +100,12 @@ export async function makeKit({ node, console: bin, ui, shots, short = false, th
   }
   return kit
 }
+
+/** The boxes of a review's consequences that are not confirmed yet. */
+export const unconfirmed = (page) => page.locator('.consequences input:not(:checked)').first()
+
+/** Confirms the consequences of every review before the next action. A test of that question removes the handler. */
+export const confirmConsequences = (page) => page.addLocatorHandler(unconfirmed(page), () => page.locator('.consequences input:not(:checked)').evaluateAll((all) => all.forEach((one) => one.click())), { noWaitAfter: true })
 
 async function submit(page, name) {
   const button = page.getByRole('dialog').getByRole('button', { name, exact: true, disabled: false })

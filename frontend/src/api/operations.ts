@@ -1661,6 +1661,8 @@ export const showSource = /* @__PURE__ */ operation<{
   name: string
   /** defaults to the current version */
   hash?: string
+  /** an earlier version of the package to compare an integration with */
+  against?: string
 }, Source>('GET', '/services/{name}/source')
 
 /** Get the ODB's retained history, its approximate size, and the unused data that the retention policy allows to be removed. */

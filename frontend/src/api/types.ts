@@ -1211,6 +1211,10 @@ export interface Written extends Definition {
   problems?: OdbProblem[];
   /** settings that are valid but ambiguous */
   warnings?: string[];
+  /** what the change does to callers, partners and stored data; a review should confirm each */
+  consequences?: Notice[];
+  /** the warnings that have a cause */
+  notices?: Notice[];
 }
 
 /** SettingDecision decides the setting of a definition that the to-do list has. */
@@ -2729,6 +2733,7 @@ export interface CertificateSummary {
   serial: string;
   from: string;
   until: string;
+  subject?: string;
 }
 
 /** CertificateTexts is the body of [DescribeCertificates]. */
@@ -2753,7 +2758,7 @@ export interface CertificateFile {
 
 /** CertificateUpload is the body of [ReadCertificateFiles]. */
 export interface CertificateUpload {
-  /** name of the definition, which need not exist yet; default: derived from the first host */
+  /** name of the definition, which need not exist yet; default: the certificate that it renews, or else derived from the first host */
   name?: string;
   /** at most 20, in any order */
   files: CertificateFile[];
@@ -3317,6 +3322,8 @@ export interface Plan {
   packages?: PlannedPackage[];
   /** those of the warnings that concern a field of a definition */
   field_warnings?: FieldWarning[];
+  /** what the change does to callers, partners and stored data; a review should confirm each */
+  consequences?: Notice[];
 }
 
 /** PlannedPackage is what applying a plan would do with a package. */
@@ -3462,6 +3469,8 @@ export interface CallOutcomes {
 export interface DriftReport extends Drift {
   /** revisions of the promotions that a revert or rollback has undone */
   reverted?: number[];
+  /** revisions of the promotions that were undone, and are active again */
+  reapplied?: number[];
 }
 
 /** DiscardRequest returns one definition or package to its promoted state. */
@@ -3573,6 +3582,8 @@ export interface MergeNotice {
   /** KIND/NAME or KIND/NAME/FIELD */
   item?: string;
   message: string;
+  /** of the message, if the catalog has it */
+  cause?: Cause;
 }
 
 /** Merge is the plan or the result of a merge or revert. A plan with conflicts or errors cannot be applied. */
@@ -3598,6 +3609,10 @@ export interface Merge {
   problems?: OdbProblem[];
   /** variables that the copied definitions or code use and the cluster lacks */
   missing_variables?: string[];
+  /** what the change does to callers, partners and stored data; a review should confirm each */
+  consequences?: Notice[];
+  /** the warnings that have a cause */
+  notices?: Notice[];
 }
 
 /** Drift is what has changed on a cluster since it was promoted to. */
@@ -3755,6 +3770,10 @@ export interface Applied {
   warnings?: string[];
   /** the packages of the request */
   packages?: DeployedPackage[];
+  /** what the change does to callers, partners and stored data; a review should confirm each */
+  consequences?: Notice[];
+  /** the warnings that have a cause */
+  notices?: Notice[];
 }
 
 /** Revision is one committed change set. */
@@ -3828,6 +3847,8 @@ export interface CheckedPackage {
   /** why the package cannot be deployed */
   messages: BuildMessage[];
   warnings: BuildMessage[];
+  /** what the change does to callers, partners and stored data; a review should confirm each */
+  consequences?: Notice[];
 }
 
 /** CheckedService is a service of a package as its code declares it. */
@@ -3965,6 +3986,8 @@ export interface Deployed {
   services: string[];
   packages: DeployedPackage[];
   nodes: DeployedNode[];
+  /** of a rollback: what it does to callers, partners and stored data */
+  consequences?: Notice[];
 }
 
 /** DeployedPackage is one package after a deployment. */
@@ -4037,6 +4060,8 @@ export interface Source {
   withheld?: string[];
   /** the code of integration.yaml, if the node runs it instead of these files; the lines in errors refer to it */
   generated?: Record<string, File>;
+  /** with against: the changed source, steps and targets, if both versions are integrations */
+  integration?: IntegrationDiff;
 }
 
 /** RollbackService asks for an earlier version of the package that a service is in. */
@@ -6779,7 +6804,7 @@ export interface IntegrationSaved {
   files: FileChange[];
   /** manually edited files; saving requires overwrite */
   edited: string[];
-  /** describes waiting messages that lose their consumer; saving requires abandon */
+  /** describes waiting messages that lose their consumer; saving requires abandon; each is also a consequence */
   backlog: string[];
   warnings: string[];
   /** why the node cannot activate a saved definition */
@@ -6788,6 +6813,10 @@ export interface IntegrationSaved {
   memory?: IntegrationMemoryNotice;
   /** the changed source, steps and targets; absent if the package has signalbox.mapping.json instead of integration.yaml */
   integration?: IntegrationDiff;
+  /** what the change does to callers, partners and stored data; a review should confirm each */
+  consequences?: Notice[];
+  /** the warnings that have a cause */
+  notices?: Notice[];
 }
 
 /** Summary describes a deployed integration. */
@@ -6895,6 +6924,8 @@ export interface IntegrationDeletion {
   unfinished?: IntegrationUnfinishedRun[];
   /** messages that wait in the queues of its targets; the deletion then requires force */
   queued?: number;
+  /** the warnings that have a cause */
+  notices?: Notice[];
 }
 
 /** Memory describes what the step changed of an integration remembers. */
@@ -7330,11 +7361,15 @@ export interface Difference {
   target?: string;
   /** a path without list indexes, such as lines[].price; empty for a whole record or message */
   field?: string;
-  /** changed, added, removed, rejected or accepted */
+  /** changed, added, removed, rejected, accepted or skipped */
   kind: string;
   /** number of samples with this difference */
   count: number;
   example: Example;
+  /** number of an integration's records with this difference, in all samples */
+  records?: number;
+  /** field is a setting of the integration or of its target, and no value of a record */
+  setting?: boolean;
 }
 
 /** Example shows a [Difference] in one sample. A long value is replaced by an excerpt, as text. */

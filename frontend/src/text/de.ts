@@ -15,6 +15,7 @@ import { changes } from './de/changes'
 import { chart } from './de/chart'
 import { clusters } from './de/clusters'
 import { common } from './de/common'
+import { consequences } from './de/consequences'
 import { compare } from './de/compare'
 import { definitions } from './de/definitions'
 import { devices } from './de/devices'
@@ -96,6 +97,7 @@ export const de = {
   ...chart,
   ...clusters,
   ...common,
+  ...consequences,
   ...compare,
   ...definitions,
   ...devices,

@@ -15,6 +15,7 @@ import { changes } from './en/changes'
 import { chart } from './en/chart'
 import { clusters } from './en/clusters'
 import { common } from './en/common'
+import { consequences } from './en/consequences'
 import { compare } from './en/compare'
 import { definitions } from './en/definitions'
 import { devices } from './en/devices'
@@ -97,6 +98,7 @@ export const en = {
   ...chart,
   ...clusters,
   ...common,
+  ...consequences,
   ...compare,
   ...definitions,
   ...devices,

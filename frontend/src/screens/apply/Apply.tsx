@@ -11,6 +11,7 @@ import { useKinds } from '../../api/queries'
 import { confirmed, may } from '../../api/role'
 import type { Applied, Cluster, Plan } from '../../api/types'
 import { Changes } from '../../shared/changes/Changes'
+import { Consequences } from '../../shared/changes/Consequences'
 import { countOf, type Held, type Place, places, read, withFiles } from '../../shared/changes/documents'
 import { grouped, keyOf } from '../../shared/changes/groups'
 import { isConflict } from '../../shared/changes/queries'
@@ -20,6 +21,7 @@ import { CodeEditor } from '../../shared/code/CodeEditor'
 import { FaultText } from '../../shared/form/FaultText'
 import { fieldsIn } from '../../shared/form/titles'
 import { Confirm } from '../../shared/ui/Confirm'
+import { useConfirmations, warningsOf } from '../../shared/ui/confirmations'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { pickFiles } from '../../shared/ui/file'
 import { definitionLabel, labelOfID } from '../../shared/ui/kinds'
@@ -188,6 +190,7 @@ function Result({ cluster, plan, documents, prune, again }: { cluster: Cluster; 
     },
   })
   const writes = may(cluster, 'developer')
+  const confirmations = useConfirmations(plan.consequences)
   const deletes = grouped(plan.changes).find((group) => group.op === 'delete')?.changes ?? []
   const go = () => (deletes.length > 0 || cluster.protected ? setAsked(true) : act.mutate(plan.revision))
   return (
@@ -199,7 +202,8 @@ function Result({ cluster, plan, documents, prune, again }: { cluster: Cluster; 
           {applied.problems?.map((one) => <div key={keyOf(one)} className="bad">{t('apply.problem', { name: definitionLabel(one), why: readable(one.reason) })}</div>)}
         </div>
       )}
-      {plan.warnings?.map((warning) => <div key={warning} className="box warn" role="status">{warning}</div>)}
+      <Consequences of={confirmations} />
+      {warningsOf(plan).map((warning) => <div key={warning} className="box warn" role="status">{warning}</div>)}
       {act.isError && !isConflict(act.error) && <Failed error={act.error} />}
       {deletes.length > 0 && <div className="box bad" role="alert"><strong>{t('history.deletes', { n: deletes.length })}</strong><div>{listed(deletes.map(keyOf))}</div></div>}
       {plan.changes.length === 0
@@ -208,7 +212,7 @@ function Result({ cluster, plan, documents, prune, again }: { cluster: Cluster; 
       {plan.changes.length > 0 && (
         <div className="foot">
           {writes && <TextInput className="grow" style={{ maxWidth: 380 }} aria-label={t('save.reason')} placeholder={t('save.reason')} value={reason} maxLength={500} onChange={(event) => setReason(event.currentTarget.value)} />}
-          {writes && <Button color={deletes.length > 0 ? 'red' : ''} loading={act.isPending} onClick={go}>{t('apply.go', { n: plan.changes.length })}</Button>}
+          {writes && <Button color={deletes.length > 0 ? 'red' : ''} disabled={!confirmations.complete} loading={act.isPending} onClick={go}>{t('apply.go', { n: plan.changes.length })}</Button>}
           <CopyCommand cluster={cluster} words={[writes ? 'apply' : 'plan', ...documents.flatMap((one) => ['-f', one.name]), prune && '--prune', ...(writes ? ['--revision', String(plan.revision), reason && '--reason', reason] : [])]} />
           <span className="quiet small">{t('apply.against', { revision: plan.revision })}</span>
         </div>

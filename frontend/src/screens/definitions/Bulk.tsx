@@ -8,12 +8,13 @@ import { confirmed } from '../../api/role'
 import type { Cluster, Definition, Kind } from '../../api/types'
 import { show } from '../../shared/changes/Diff'
 import { useDeleteWarnings, useSaveWarnings } from '../../shared/form/useWarnings'
-import { Warnings } from '../../shared/changes/Warnings'
+import { GateFindings } from '../../shared/changes/Consequences'
 import { FormParts } from '../../shared/form/context'
 import { Value } from '../../shared/form/Fields'
 import { applies, type Field, prune } from '../../shared/form/model'
 import { ServerText } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
+import { warningsOf } from '../../shared/ui/confirmations'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { notify } from '../../shared/ui/notice'
@@ -72,10 +73,10 @@ function Deleting({ cluster, rows, start, onClose }: Props & { start: Start }) {
   }
   const command = <CopyCommand cluster={cluster} words={() => rows.map((row) => ['delete', row.kind, row.name, ...(reason ? ['--reason', reason] : [])])} />
   return (
-    <Confirm cluster={cluster} title={t('delete.title', { n: rows.length })} action={t('action.delete')} ready={deletable} busy={gate.checking} aside={command} onConfirm={() => gate.confirm(() => start(rows, run))} onClose={onClose}>
+    <Confirm cluster={cluster} title={t('delete.title', { n: rows.length })} action={t('action.delete')} ready={deletable && gate.confirmations.complete} busy={gate.checking} aside={command} onConfirm={() => gate.confirm(() => start(rows, run))} onClose={onClose}>
       {deletable && <p>{t('delete.warn')}</p>}
       <StopsOf cluster={cluster} definitions={rows} />
-      <Warnings of={gate.warnings} />
+      <GateFindings of={gate} />
       <TextInput label={t('save.reason')} value={reason} onChange={(event) => setReason(event.currentTarget.value)} />
     </Confirm>
   )
@@ -93,16 +94,16 @@ function Setting({ cluster, kind, fields, rows, start, given, onClose }: Props &
   const differ = rows.filter((row) => fits(row) && !same(changed(row), row.spec))
   const bound = differ.filter((row) => variablesOf({ spec: getAt(row.spec, [name]), resolved: row.resolved && (getAt(row.resolved, [name]) ?? null) }).length > 0)
   const stops = given.field?.type === 'boolean' && value === false
-  const gate = useSaveWarnings(cluster.id, differ.map((row) => ({ ...row, spec: changed(row) })), given.field ? 'open' : 'confirm')
+  const gate = useSaveWarnings(cluster.id, differ.map((row) => ({ ...row, spec: changed(row) })), given.field ? 'open' : 'confirm', true)
   const run = async (row: Definition): Promise<Done | undefined> => {
     const written = await save(cluster, { kind: kind.name, name: row.name, spec: changed(row), version: row.version, reason })
-    for (const warning of written.warnings ?? []) if (!gate.warnings.includes(warning)) notify(warning, true) // one invalid row fails the whole plan
+    for (const warning of warningsOf(written)) if (!gate.warnings.includes(warning)) notify(warning, true) // one invalid row fails the whole plan
     return written.changed ? { op: 'update', kind: kind.name, name: row.name, version: written.version, before: row.spec } : undefined
   }
   const command = differ.length > 0 && <CopyCommand cluster={cluster} words={() => differ.map((row) => changeWords(fields, row, changed(row), reason))} />
   const title = given.field ? t(stops ? 'bulk.offTitle' : 'bulk.onTitle', { n: rows.length }) : t('bulk.setTitle', { n: rows.length })
   return (
-    <Confirm {...(stops && { cluster })} title={title} action={t('action.save')} calm={!stops} busy={gate.checking} ready={differ.length > 0} aside={command} onConfirm={() => gate.confirm(() => start(differ, run))} onClose={onClose}>
+    <Confirm {...(stops && { cluster })} title={title} action={t('action.save')} calm={!stops} busy={gate.checking} ready={differ.length > 0 && gate.confirmations.complete} aside={command} onConfirm={() => gate.confirm(() => start(differ, run))} onClose={onClose}>
       {!given.field && (
         <FormParts value={{ spec: { [name]: value }, stored: {}, faults: new Map(), readOnly: false, names, change: (path, next) => setValue(getAt(setAt({ [name]: value }, path, next), [name])) }}>
           <div className="form" style={{ paddingBottom: 'var(--sb-2)' }}>
@@ -119,7 +120,7 @@ function Setting({ cluster, kind, fields, rows, start, given, onClose }: Props &
       )}
       <p role="status">{t('bulk.differ', { n: differ.length, all: rows.length })}</p>
       {bound.length > 0 && <div className="box warn">{t('variables.bulk', { n: bound.length })}</div>}
-      <Warnings of={gate.warnings} />
+      <GateFindings of={gate} />
       {stops && <StopsOf cluster={cluster} definitions={differ} />}
       {!stops && differ.length > 0 && (
         <div style={{ maxHeight: 200, overflow: 'auto', marginBottom: 'var(--sb-2)' }} tabIndex={0} role="region" aria-label={t('diff.place')}>
@@ -155,6 +156,6 @@ function Results({ progress, all, onStop, onClose }: { progress: Progress; all: 
 /** Deletes one definition as it was seen. */
 export async function remove(cluster: Cluster, row: Definition, reason: string): Promise<void> {
   const input = { kind: row.kind, name: row.name, 'If-Match': `"${row.version}"`, 'X-Change-Reason': encodeURIComponent(reason) }
-  const { warnings = [] } = await api.deleteDefinition(cluster.id, input, { headers: confirmed(cluster) })
-  for (const warning of warnings) notify(warning, true)
+  const deleted = await api.deleteDefinition(cluster.id, input, { headers: confirmed(cluster) })
+  for (const warning of warningsOf(deleted)) notify(warning, true)
 }

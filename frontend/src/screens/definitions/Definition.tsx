@@ -10,7 +10,7 @@ import { may, sees, writerOf } from '../../api/role'
 import type { Cluster, Definition, Kind, Ping } from '../../api/types'
 import { Failure } from '../../shared/health/Failure'
 import { useDeleteWarnings } from '../../shared/form/useWarnings'
-import { Warnings } from '../../shared/changes/Warnings'
+import { GateFindings } from '../../shared/changes/Consequences'
 import { type Field, fieldsOfKind } from '../../shared/form/model'
 import { TestNotifier } from '../../shared/health/TestNotifier'
 import { useActions } from '../../shared/router/actions'
@@ -182,10 +182,10 @@ function Delete({ cluster, definition, onClose }: { cluster: Cluster; definition
   const deletable = useDeletable(cluster, [definition])
   const command = <CopyCommand cluster={cluster} words={['delete', definition.kind, definition.name, ...(reason ? ['--reason', reason] : [])]} />
   return (
-    <Confirm cluster={cluster} title={t('definition.delete', { name: definition.name })} action={t('action.delete')} ready={deletable} busy={act.isPending || gate.checking} aside={command} onConfirm={() => gate.confirm(act.mutate)} onClose={onClose}>
+    <Confirm cluster={cluster} title={t('definition.delete', { name: definition.name })} action={t('action.delete')} ready={deletable && gate.confirmations.complete} busy={act.isPending || gate.checking} aside={command} onConfirm={() => gate.confirm(act.mutate)} onClose={onClose}>
       {deletable && <p>{t('delete.warn')}</p>}
       <StopsOf cluster={cluster} definitions={[definition]} />
-      <Warnings of={gate.warnings} />
+      <GateFindings of={gate} />
       {act.isError && <Failed error={act.error} />}
       <TextInput label={t('save.reason')} value={reason} onChange={(event) => setReason(event.currentTarget.value)} />
     </Confirm>

@@ -21,6 +21,7 @@ import { t } from '../../text'
 import { aids, hasDefaults } from './aids'
 import { CertificateInput } from './certificates/CertificateInput'
 import { useCertificateForm } from './certificates/useCertificateForm'
+import { useReplacement } from './certificates/useReplacement'
 import { Conflict } from './Conflict'
 import { TestResult, useConnectionTest } from './ConnectionTest'
 import './definitions.css'
@@ -50,7 +51,8 @@ export function Editor({ view = 'form', ...subject }: Props) {
   const isNew = !stored && !defaults
   const editing = useEdit(subject)
   const { edit, setEdit, spec, dirty, behind } = editing
-  const { box, note, faults, warnings, step, setStep, showFaults, leaveReview, write, review, discard, theirs, merge } = useSaving(subject, editing)
+  const { replaced, saved } = useReplacement(subject, editing)
+  const { box, note, faults, warnings, step, setStep, showFaults, leaveReview, write, review, discard, theirs, merge } = useSaving(subject, saved)
   const test = useConnectionTest({ cluster, fields, name: edit.name.trim(), spec, onFaults: showFaults })
   const writes = may(cluster, writerOf(kind.name))
   const close = () => setStep(undefined)
@@ -89,8 +91,8 @@ export function Editor({ view = 'form', ...subject }: Props) {
       </Draft>
       {step === 'review' && (
         <Review
-          cluster={cluster} fields={fields} before={isNew ? {} : edit.base} title={t('save.title', { name: hasDefaults(kind.name) ? kindTitle(kind) : edit.name })} busy={write.isPending} failure={write.error} stored={stored}
-          wanted={{ kind: kind.name, name: edit.name.trim(), spec, version: edit.version, reason: '' }} onSave={(reason) => write.mutate(reason)} onFaults={showFaults} onClose={leaveReview}
+          cluster={cluster} fields={fields} before={isNew && !replaced ? {} : saved.edit.base} title={t('save.title', { name: hasDefaults(kind.name) ? kindTitle(kind) : edit.name })} busy={write.isPending} failure={write.error} stored={stored ?? replaced} replaces={replaced !== undefined}
+          wanted={{ kind: kind.name, name: edit.name.trim(), spec: saved.spec, version: saved.edit.version, reason: '' }} onSave={(reason) => write.mutate(reason)} onFaults={showFaults} onClose={leaveReview}
         />
       )}
       {step === 'conflict' && theirs && <Conflict cluster={cluster} fields={fields} base={edit.base} mine={spec} theirs={theirs} onClose={close} onMerged={(merged) => merge(theirs, merged)} />}

@@ -6,7 +6,7 @@ import { problemOf } from '../../api/http'
 import { getAt } from '../../api/pointer'
 import { useKinds } from '../../api/queries'
 import type { Kind, MailboxConnection, Written } from '../../api/types'
-import { Warnings } from '../../shared/changes/Warnings'
+import { GateFindings } from '../../shared/changes/Consequences'
 import { check, type Fault, place, shownPointers } from '../../shared/form/check'
 import type { CreationProps } from '../../shared/form/creation'
 import { FaultText } from '../../shared/form/FaultText'
@@ -103,7 +103,7 @@ function Form(props: Props): ReactNode {
         <div className="foot wrap">
           {note}
           {kind.pings && <TestResult test={test} onSpec={(changed) => setEdit((now) => ({ ...now, spec: changed }))} />}
-          {gate.warnings.length > 0 && <div className="definition-test"><Warnings of={gate.warnings} /></div>}
+          {gate.warnings.length + gate.confirmations.consequences.length > 0 && <div className="definition-test"><GateFindings of={gate} /></div>}
           {write.error && faults.length === 0 && <div className="definition-test"><Failed error={write.error} /></div>}
           <Button loading={busy} onClick={() => submit(kind.pings === true)}>{t(kind.pings ? 'form.testAndSave' : 'action.save')}</Button>
           {testFailed && <Button variant="default" onClick={() => submit(false)}>{t('form.saveAnyway')}</Button>}

@@ -5,7 +5,7 @@ import { useKnownIntegrations } from '../../api/integrations'
 import * as api from '../../api/operations'
 import { useReferences } from '../../api/queries'
 import type { Cluster, Definition } from '../../api/types'
-import { Warnings } from '../../shared/changes/Warnings'
+import { GateFindings } from '../../shared/changes/Consequences'
 import { useSaveWarnings } from '../../shared/form/useWarnings'
 import { go, href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
@@ -52,7 +52,7 @@ export function Rename({ cluster, definition, onClose }: { cluster: Cluster; def
       <p>{t('definition.renameHelp')}</p>
       {updated.length > 0 && <p>{t('definition.renameUpdates', { n: updated.length })} <IntegrationLinks cluster={cluster} of={updated} />. {t('definition.renameGap')}</p>}
       <CodeUses cluster={cluster} uses={{ integrations: integrations.filter((one) => !updated.includes(one)), code }} />
-      <Warnings of={gate.warnings} />
+      <GateFindings of={gate} />
       {act.isError && <Failed error={act.error} />}
       <TextInput label={t('column.name')} value={name} data-autofocus onChange={(event) => setName(event.currentTarget.value)} />
     </Confirm>

@@ -3,9 +3,11 @@ import { Button, TextInput } from '@mantine/core'
 import { useQuery } from '@tanstack/react-query'
 import { useState } from 'react'
 import { problemOf } from '../../api/http'
-import { getAt, pointerOf } from '../../api/pointer'
+import { pointerOf } from '../../api/pointer'
 import { useKinds } from '../../api/queries'
 import type { Cluster, Definition, Plan } from '../../api/types'
+import { useReadableChanges } from '../../shared/changes/certificates'
+import { Consequences } from '../../shared/changes/Consequences'
 import { DiffTable } from '../../shared/changes/Diff'
 import { withShortPem } from '../../shared/changes/ShortValue'
 import { Warnings } from '../../shared/changes/Warnings'
@@ -14,15 +16,15 @@ import { FaultText } from '../../shared/form/FaultText'
 import type { Field } from '../../shared/form/model'
 import { secretPaths } from '../../shared/form/secrets'
 import { fieldsIn, pointerTitle } from '../../shared/form/titles'
+import { useConfirmations, warningsOf } from '../../shared/ui/confirmations'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { definitionLabel } from '../../shared/ui/kinds'
 import { Failed } from '../../shared/ui/states'
 import { diff, same } from '../../shared/values/diff'
 import { t } from '../../text'
-import { useReadableChanges } from './certificates/summaries'
 import { useOwnDiskWarnings } from './ownDisk'
-import { dryRun, fieldWarnings, planWarnings, specFaults, type Wanted } from './save'
+import { dryRun, fieldWarnings, specFaults, type Wanted } from './save'
 import { StopsOf } from './Stops'
 import { setWords } from './words'
 
@@ -38,6 +40,8 @@ interface Props {
   failure: unknown
   /** What is stored now; undefined of a new one. */
   stored?: Definition | undefined
+  /** The user has entered it as a new certificate. */
+  replaces?: boolean
   onSave: (reason: string) => void
   onFaults: (faults: Fault[]) => void
   /** Gets the plan's warnings, so that the form can show them at their fields. */
@@ -45,7 +49,7 @@ interface Props {
 }
 
 export function Review(props: Props) {
-  const { cluster, fields, before, wanted, title, because = '', busy, failure, stored, onSave, onFaults, onClose } = props
+  const { cluster, fields, before, wanted, title, because = '', busy, failure, stored, replaces, onSave, onFaults, onClose } = props
   const [reason, setReason] = useState('')
   const changes = diff(before, wanted.spec)
   const secrets = new Set(secretPaths(fields, wanted.spec).map(pointerOf))
@@ -57,25 +61,28 @@ export function Review(props: Props) {
   const readable = useReadableChanges(cluster.id, reviewed)
   const users = plan.data?.changes.filter((one) => one.kind !== wanted.kind) ?? []
   const disables = changes.some((change) => change.pointer === '/enabled' && change.after === false)
-  const reconnects = stored?.kind === 'tunnel' && getAt(before, ['enabled']) !== false && !disables
   const faults = refused ? specFaults(refused, true) : []
   const ownDisk = useOwnDiskWarnings(cluster.id, wanted)
-  const warnings = plan.data ? [...planWarnings(plan.data, wanted), ...ownDisk] : []
+  const warnings = plan.data ? [...warningsOf(plan.data), ...ownDisk] : []
   const atFields = fieldWarnings(plan.data, wanted)
+  const confirmations = useConfirmations(plan.data?.consequences)
+  const ready = plan.isSuccess && confirmations.complete
   const close = () => onClose(atFields)
   return (
     <Dialog onClose={close} title={title} size="xl">
       <form
         onSubmit={(event) => {
           event.preventDefault()
-          if (!refused && !busy) onSave(reason || because)
+          if (ready && !busy) onSave(reason || because)
         }}
       >
+        {replaces && <p>{t('certificate.replaces', { name: wanted.name })}</p>}
+        <Consequences of={confirmations} />
         <DiffTable changes={readable} secrets={secrets} fields={fields} shorten={withShortPem} title={(pointer) => pointerTitle(fields, pointer)} />
         {users.length > 0 && <UserChanges cluster={cluster} users={users} />}
         <div style={{ marginTop: 'var(--sb-3)' }} role="status">
           {plan.isPending && <span className="quiet">{t('save.checking')}</span>}
-          {plan.isSuccess && warnings.length === 0 && <span style={{ color: 'var(--sb-up)' }}>{t('save.checked')}</span>}
+          {plan.isSuccess && warnings.length + confirmations.consequences.length === 0 && <span style={{ color: 'var(--sb-up)' }}>{t('save.checked')}</span>}
         </div>
         <Warnings of={warnings} title={t('save.warnings', { n: warnings.length })} fieldOf={(text) => titleAt(fields, atFields.find((one) => one.message === text)?.pointer)} />
         {refused && faults.length === 0 && <Failed error={plan.error} retry={() => void plan.refetch()} />}
@@ -87,13 +94,12 @@ export function Review(props: Props) {
           </div>
         )}
         {stored && disables && <div className="box warn"><strong>{t('save.stops')}</strong><StopsOf cluster={cluster} definitions={[stored]} /></div>}
-        {reconnects && <div className="box warn">{t('save.tunnel')}</div>}
         {failure !== undefined && failure !== null && <Failed error={failure} />}
         <TextInput mt="sm" label={t('save.reason')} description={t('save.reason.help')} placeholder={because} value={reason} data-autofocus onChange={(event) => setReason(event.currentTarget.value)} />
         <div className="row end" style={{ marginTop: 'var(--sb-4)' }}>
           <span className="grow"><CopyCommand cluster={cluster} words={setWords(wanted.kind, wanted.name, wanted.spec, changes, secrets, reason || because)} /></span>
           <Button variant="default" onClick={close}>{t('save.back')}</Button>
-          <Button type="submit" loading={busy} disabled={plan.isPending || refused !== undefined || (changes.length === 0 && wanted.version > 0)}>{t('action.save')}</Button>
+          <Button type="submit" loading={busy} disabled={!ready || (changes.length === 0 && wanted.version > 0)}>{t('action.save')}</Button>
         </div>
       </form>
     </Dialog>

@@ -43,12 +43,6 @@ export function fieldWarnings(plan: Plan | undefined, { kind, name }: Pick<Wante
   return (plan?.field_warnings ?? []).filter((one) => one.kind === kind && one.name === name).map(({ pointer, message, cause }) => ({ pointer, message: causeText(cause) ?? message }))
 }
 
-/** All warnings of a plan. Those of one definition are translated like its field warnings. */
-export function planWarnings(plan: Plan, { kind, name }: Pick<Wanted, 'kind' | 'name'>): string[] {
-  const causeOf = (text: string) => plan.field_warnings?.find((one) => one.kind === kind && one.name === name && one.message === text)?.cause
-  return (plan.warnings ?? []).map((text) => causeText(causeOf(text)) ?? text)
-}
-
 /** Place of a fault of the name, which is no field of the spec. */
 export const nameFault = '#name'
 

@@ -1,6 +1,7 @@
 import { useMutation, useQueryClient } from '@tanstack/react-query'
 import type { Cluster, Definition, Kind, Written } from '../../api/types'
 import { go, href } from '../../shared/router/router'
+import { warningsOf } from '../../shared/ui/confirmations'
 import { notify } from '../../shared/ui/notice'
 import { t } from '../../text'
 import { hasDefaults } from './aids'
@@ -27,12 +28,12 @@ export function useWrite({ cluster, kind, stored, edit, spec, onDone, onRefused 
   const tell = (written: Written) => {
     const trouble = written.problems?.find((one) => one.name === written.name)
     if (trouble) notify(t('save.notInForce', { why: trouble.reason }), true)
-    for (const warning of written.warnings ?? []) notify(warning, true)
+    for (const warning of warningsOf(written)) notify(warning, true)
     if (!written.changed) return notify(t('save.done', { revision: written.revision }))
-    const done: Done = stored
+    const done: Done = edit.version > 0
       ? { op: 'update', kind: kind.name, name: written.name, version: written.version, before: edit.base }
       : { op: 'create', kind: kind.name, name: written.name, version: written.version }
-    offerUndo(queries, cluster, t('save.done', { revision: written.revision }), [done], () => { if (!stored && location.hash.split('?')[0] === pageOf(written.name)) go(list) })
+    offerUndo(queries, cluster, t('save.done', { revision: written.revision }), [done], () => { if (edit.version === 0 && location.hash.split('?')[0] === pageOf(written.name)) go(list) })
   }
   return useMutation({
     mutationFn: (reason: string) => save(cluster, { kind: kind.name, name: edit.name.trim(), spec, version: edit.version, reason }),

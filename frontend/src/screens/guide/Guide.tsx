@@ -4,7 +4,7 @@ import { useMutation, useQueryClient } from '@tanstack/react-query'
 import { type SubmitEvent, useState } from 'react'
 import type { Cluster } from '../../api/types'
 import { useSaveWarnings } from '../../shared/form/useWarnings'
-import { Warnings } from '../../shared/changes/Warnings'
+import { GateFindings } from '../../shared/changes/Consequences'
 import { newKey } from '../../shared/connections/apiKey'
 import { ownZone } from '../../shared/jobs/zones'
 import { PageHeader } from '../../shared/ui/PageHeader'
@@ -101,7 +101,7 @@ function Setup({ id, cluster, existing, initial, onCreated }: SetupProps) {
         <div>
           {creation.isPending && <Progress cluster={cluster} steps={stepsOf(plan)} done={done} />}
           {creation.data?.ok === false && <Failure cluster={cluster} outcome={creation.data} />}
-          <Warnings of={gate.warnings} />
+          <GateFindings of={gate} />
           <Button type="submit" loading={creation.isPending || gate.checking}>{t(plan.trigger.kind === 'job' ? 'guide.create.job' : 'guide.create.channel')}</Button>
         </div>
       </form>

@@ -131,7 +131,7 @@ export function Inside({ cluster, revision }: { cluster: Cluster; revision: numb
             <details className="entry change" key={change.kind + change.name} data-op={change.op} open={found.changes.length === 1}>
               <summary><span className="op">{t(`op.${change.op}`)}</span><span className="grow cut"><span className="quiet">{kindName(change.kind)} </span><strong>{change.name}</strong>{change.old_name && <span className="quiet"> ← {change.old_name}</span>}</span><span className="quiet small">{t('history.version', { n: change.version })}</span></summary>
               <div>
-                <YamlDiff diff={withShortHashes(change)} label={definitionLabel(change)} />
+                <YamlDiff cluster={cluster.id} diff={withShortHashes(change)} label={definitionLabel(change)} />
                 <p className="small"><a href={href(['c', cluster.id, 'd', change.kind, change.name])}>{t('history.open', { name: change.name })}</a></p>
               </div>
             </details>

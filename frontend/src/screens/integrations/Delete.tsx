@@ -5,6 +5,7 @@ import { type ReactNode, useState } from 'react'
 import type { Cluster } from '../../api/types'
 import { go, href } from '../../shared/router/router'
 import { Confirm } from '../../shared/ui/Confirm'
+import { warningsOf } from '../../shared/ui/confirmations'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { kindName } from '../../shared/ui/kinds'
 import { notify } from '../../shared/ui/notice'
@@ -20,7 +21,8 @@ export function Delete({ cluster, name, onClose }: { cluster: Cluster; name: str
   const [force, setForce] = useState(false)
   const deletion = useMutation({
     mutationFn: () => deleteIntegration(cluster, name, { expect: plan.data?.deleted ?? [], force }),
-    onSuccess: ({ warnings = [] }) => {
+    onSuccess: (deleted) => {
+      const warnings = warningsOf(deleted)
       notify([t('integrations.done.delete', { name }), ...warnings].join(' '), warnings.length > 0)
       onClose()
       go(href(['c', cluster.id, 'integrations']))
@@ -37,7 +39,7 @@ export function Delete({ cluster, name, onClose }: { cluster: Cluster; name: str
       aside={<CopyCommand cluster={cluster} words={['integrations', 'delete', name]} />} onConfirm={() => deletion.mutate()} onClose={onClose}
     >
       <Shown of={plan}>
-        {({ deleted, spared, rejected, warnings, unfinished, queued }) => (
+        {({ deleted, spared, rejected, warnings, notices, unfinished, queued }) => (
           <>
             {unfinished && (
               <div className="box bad">
@@ -57,7 +59,7 @@ export function Delete({ cluster, name, onClose }: { cluster: Cluster; name: str
               </div>
             )}
             {rejected > 0 && <div className="box bad">{t('integrations.delete.rejected', { n: rejected })}</div>}
-            {warnings?.map((text) => <div key={text} className="box warn">{text}</div>)}
+            {warningsOf({ warnings, notices }).map((text) => <div key={text} className="box warn">{text}</div>)}
             <dl className="facts">
               <Parts title={t('integrations.delete.deleted')} keys={deleted} />
               {spared && <Parts title={t('integrations.delete.spared')} keys={spared} />}

@@ -72,7 +72,7 @@ function Certificates({ cluster }: { cluster: Cluster }) {
               </tbody>
             </table>
             <p style={{ marginTop: 'var(--sb-3)' }} className="quiet small">{t('keys.plain')}</p>
-            {configured && <Configured cluster={cluster} all={configured} />}
+            {configured && <Configured cluster={cluster} all={configured} served={nodes.flatMap((node) => node.serves ?? [])} />}
           </>
         )}
       </Shown>
@@ -88,7 +88,14 @@ function Expiry({ of: { until, unused } }: { of: ConfiguredCertificate }): React
   return <span className="quiet">{until ? <At at={until} /> : t('keys.never')}{reason && ` · ${t(`keys.unused.${reason}`)}`}</span>
 }
 
-function Configured({ cluster, all }: { cluster: Cluster; all: ConfiguredCertificate[] }): ReactNode {
+/** Whether a certificate is part of another one's chain. Its expiry is then not that of its definition's own certificate. */
+function isIssuer(one: ConfiguredCertificate, all: readonly ConfiguredCertificate[], served: readonly Certificate[]): boolean {
+  const inField = all.filter((other) => other.kind === one.kind && other.name === one.name && other.field === one.field)
+  const own = served.filter(({ source }) => source === one.field || (one.field === 'certificate' && source === `${one.kind}/${one.name}`))
+  return [...inField, ...own].some((other) => other.issuer === one.subject && other.subject !== one.subject)
+}
+
+function Configured({ cluster, all, served }: { cluster: Cluster; all: ConfiguredCertificate[]; served: Certificate[] }): ReactNode {
   return (
     <>
       <h2>{t('keys.configured')}</h2>
@@ -97,7 +104,7 @@ function Configured({ cluster, all }: { cluster: Cluster; all: ConfiguredCertifi
         <tbody>
           {all.map((one) => (
             <tr key={[one.kind, one.name, one.field, one.fingerprint, one.until].join(' ')}>
-              <td><a href={objectAt(cluster.id, one.kind, one.name)}>{definitionLabel(one)}</a></td>
+              <td><a href={objectAt(cluster.id, one.kind, one.name)}>{isIssuer(one, all, served) ? t('keys.issuerOf', { name: definitionLabel(one) }) : definitionLabel(one)}</a></td>
               <td><code>{one.field}</code> {one.nodes && t('keys.onNodes', { names: one.nodes.join(', ') })}</td>
               <td>{one.subject}</td>
               <td><Expiry of={one} /></td>

@@ -5,6 +5,7 @@ import { useMemo, useState } from 'react'
 import { problemOf } from '../../api/http'
 import { isObject } from '../../api/pointer'
 import type { BuildMessage, Cluster, Deployed, DeployedVersion } from '../../api/types'
+import { Consequences } from '../../shared/changes/Consequences'
 import type { Files, InForce } from '../../shared/packages/files'
 import { FilesDiff } from '../../shared/packages/FilesDiff'
 import { useSource } from '../../shared/packages/queries'
@@ -12,6 +13,7 @@ import { Warnings } from '../../shared/changes/Warnings'
 import { warningTexts } from '../../shared/packages/queries'
 import { RehearsalBox } from '../../shared/rehearsal/RehearsalBox'
 import { useRehearsal } from '../../shared/rehearsal/useRehearsal'
+import { useConfirmations, warningsOf } from '../../shared/ui/confirmations'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Dialog } from '../../shared/ui/Dialog'
 import { Failed, Loading, Shown } from '../../shared/ui/states'
@@ -57,11 +59,14 @@ export function Deploy({ cluster, name, base, now, files, check, types, resend, 
   })
   const gone = check.checked?.changes.filter((one) => one.op === 'delete') ?? []
   const typed = useTypedName(cluster, cluster.protected && gone.length > 0)
-  const ready = check.fresh && check.checked?.ok === true && typed.right && !act.isPending
+  const confirmations = useConfirmations(check.checked?.consequences)
+  const answered = typed.right && confirmations.complete
+  const ready = check.fresh && check.checked?.ok === true && answered && !act.isPending
   return (
     <Dialog onClose={onClose} title={t('deploy.title', { name })} size="xl">
       {act.data ? <Result cluster={cluster} done={act.data} resend={resend} onClose={onClose} /> : (
         <form onSubmit={(event) => { event.preventDefault(); if (ready) act.mutate() }}>
+          <Consequences of={confirmations} />
           <Preview check={check} />
           {check.checked?.ok && <TypeErrors types={types} />}
           {now && check.fresh && check.checked?.ok && check.checked.changes.length > 0 && <Rehearsal cluster={cluster} name={name} files={files} />}
@@ -102,7 +107,7 @@ function Preview({ check }: { check: Check }) {
       <ul className="marks">
         {checked.changes.map((one) => <li key={one.service} data-op={one.op}><span className="tag">{t(`op.${one.op as 'create'}`)}</span> {one.service}</li>)}
       </ul>
-      <Warnings of={warningTexts(checked.warnings)} />
+      <Warnings of={warningsOf({ warnings: warningTexts(checked.warnings), consequences: checked.consequences })} />
     </>
   )
 }

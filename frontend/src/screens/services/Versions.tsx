@@ -6,7 +6,7 @@ import { useVersions } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster, Deployed, Service, Version } from '../../api/types'
 import { useWarnings } from '../../shared/form/useWarnings'
-import { Warnings } from '../../shared/changes/Warnings'
+import { GateFindings } from '../../shared/changes/Consequences'
 import { FilesDiff } from '../../shared/packages/FilesDiff'
 import { checkPackage, fetchSource, useSource, warningTexts } from '../../shared/packages/queries'
 import { href } from '../../shared/router/router'
@@ -80,16 +80,17 @@ function RollBack({ cluster, service, to, now, onClose }: { cluster: Cluster; se
   })
   const gate = useWarnings([cluster.id, to.hash], async (signal) => {
     const { files } = await fetchSource(cluster.id, [service.name], to.hash, signal)
-    return warningTexts((await checkPackage(cluster.id, to.package, files, signal))?.warnings ?? [])
+    const checked = await checkPackage(cluster.id, to.package, files, signal)
+    return { warnings: warningTexts(checked?.warnings ?? []), consequences: checked?.consequences }
   }, 'open')
   const gone = (now?.services ?? []).filter((name) => !to.services.includes(name))
   const made = to.services.filter((name) => !(now?.services ?? []).includes(name))
   return (
-    <Confirm cluster={cluster} title={t('service.backTitle', { hash: to.hash.slice(0, 12) })} action={t('service.back')} size="xl" busy={act.isPending || gate.checking} aside={<CopyCommand cluster={cluster} words={['rollback-service', service.name, to.hash.slice(0, 12), reason && '--reason', reason]} />} onConfirm={() => gate.confirm(act.mutate)} onClose={onClose}>
+    <Confirm cluster={cluster} title={t('service.backTitle', { hash: to.hash.slice(0, 12) })} action={t('service.back')} size="xl" ready={gate.confirmations.complete} busy={act.isPending || gate.checking} aside={<CopyCommand cluster={cluster} words={['rollback-service', service.name, to.hash.slice(0, 12), reason && '--reason', reason]} />} onConfirm={() => gate.confirm(act.mutate)} onClose={onClose}>
       <p>{t('service.backHelp', { services: to.services.join(', ') })}</p>
       {gone.length > 0 && <div className="box bad">{t('versions.gone', { services: gone.join(', ') })}</div>}
       {made.length > 0 && <div className="box warn">{t('versions.made', { services: made.join(', ') })}</div>}
-      <Warnings of={gate.warnings} />
+      <GateFindings of={gate} />
       {service.hash && <Difference cluster={cluster.id} service={service.name} from={service.hash} to={to.hash} />}
       <TextInput mt="md" label={t('deploy.reason')} value={reason} maxLength={500} onChange={(event) => setReason(event.currentTarget.value)} />
       {act.isError && <Failed error={act.error} />}

@@ -4,8 +4,10 @@ import { memo, useState } from 'react'
 import { isObject } from '../../api/pointer'
 import type { Change, Cluster } from '../../api/types'
 import { t } from '../../text'
+import { ruleText } from '../jobs/words'
 import { href } from '../router/router'
 import { definitionLabel, kindName } from '../ui/kinds'
+import { useReadableChanges } from './certificates'
 import { type Group, grouped, keyOf } from './groups'
 import { withShortPem } from './ShortValue'
 import { SourceChanges } from './SourceChanges'
@@ -59,7 +61,7 @@ const Entry = memo(function Entry({ cluster, past, change, open: first }: { clus
       </summary>
       {open && (
         <div>
-          <YamlDiff diff={withShortHashes(change)} label={definitionLabel(change)} />
+          <YamlDiff cluster={cluster.id} diff={withShortHashes(change)} label={definitionLabel(change)} />
           {(past ? change.op !== 'delete' : change.op !== 'create') && <p className="small"><a href={href(['c', cluster.id, 'd', change.kind, name(change, past)])}>{t('history.open', { name: name(change, past) })}</a></p>}
         </div>
       )}
@@ -76,12 +78,20 @@ function withoutPem(value: unknown): unknown {
   return isObject(value) ? Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, withoutPem(inner)])) : value
 }
 
-export function YamlDiff({ diff, label }: { diff: Change['diff']; label: string }) {
-  const lines = yamlDiff(diff.map((one) => ({ ...one, before: withoutPem(one.before), after: withoutPem(one.after) })))
+/** Says a schedule in words, after its line. */
+function scheduleComment(line: string): string {
+  const [, name = '', value = ''] = /^(cron|interval): ["']?(.*?)["']?$/.exec(line) ?? []
+  const words = name && ruleText({ [name]: value })
+  return words ? `  # ${words}` : ''
+}
+
+/** With the ID of a cluster, certificates are shown as their summaries. */
+export function YamlDiff({ cluster = '', diff, label }: { cluster?: string; diff: Change['diff']; label: string }) {
+  const lines = yamlDiff(useReadableChanges(cluster, diff).map((one) => ({ ...one, before: withoutPem(one.before), after: withoutPem(one.after) })))
   if (lines.length === 0) return <p className="quiet">{t('changes.nothing')}</p>
   return (
     <pre className="yaml lines" tabIndex={0} aria-label={t('changes.diff', { name: label })}>
-      {lines.map((line, i) => <span key={i} data-sign={line.sign}><span className="sign">{line.sign}</span>{line.text}{'\n'}</span>)}
+      {lines.map((line, i) => <span key={i} data-sign={line.sign}><span className="sign">{line.sign}</span>{line.text}{scheduleComment(line.text)}{'\n'}</span>)}
     </pre>
   )
 }

@@ -1,11 +1,11 @@
 // Differences as a table of before and after. What is secret is never shown.
 import { writeJSON } from '../../api/json'
-import { parsePointer } from '../../api/pointer'
+import { isObject, parsePointer } from '../../api/pointer'
 import { t } from '../../text'
 import type { Field } from '../form/model'
 import { veiled } from '../form/secrets'
 import { fieldAt, valueText } from '../form/valueText'
-import { scheduleText } from '../jobs/words'
+import { ruleText, scheduleText } from '../jobs/words'
 import { isBinding } from '../values/binding'
 import { unsealed } from '../values/diff'
 
@@ -48,6 +48,8 @@ export function DiffTable({ changes, secrets = none, heads = [t('diff.before'), 
 
 /** A cron expression in the words of the schedule picker, if it is a common one. */
 function cronText(field: Field, value: unknown): string | undefined {
+  // A promotion has the fields of a schedule as one value.
+  if (isObject(value) && !isBinding(value)) return ruleText(value) ?? (typeof value.cron === 'string' ? value.cron : undefined)
   const cron = value ?? field.default
   const words = typeof cron === 'string' ? scheduleText(cron) : undefined
   return words && value === undefined ? t('diff.default', { value: words }) : words
@@ -55,7 +57,8 @@ function cronText(field: Field, value: unknown): string | undefined {
 
 export function show(value: unknown, field?: Field): string {
   const schedule = field?.name === 'cron' ? cronText(field, value) : undefined
-  const asInForm = schedule ?? valueText(field, value)
+  const interval = field?.name === 'interval' && field.oneOf ? ruleText({ interval: value }) : undefined
+  const asInForm = schedule ?? interval ?? valueText(field, value)
   if (asInForm !== undefined) return asInForm
   if (value === undefined) return t('diff.unset')
   if (typeof value === 'string') return value === '' ? '""' : value

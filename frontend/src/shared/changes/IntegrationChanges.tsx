@@ -3,6 +3,7 @@ import type { ReactNode } from 'react'
 import type { FileChange, IntegrationDiff, IntegrationPartChange, IntegrationSettingChange } from '../../api/types'
 import { optionalText, t } from '../../text'
 import { translated } from '../form/labels'
+import { ruleText } from '../jobs/words'
 import { addedTables } from './addedTables'
 import './parts.css'
 
@@ -32,7 +33,8 @@ function titleOf({ part, op, name, type }: IntegrationPartChange, tables: Readon
 }
 
 /** A setting of a channel or job has the title of its form field, which usually follows from its key. */
-function settingName(path: string): string {
+export function settingName(path: string): string {
+  if (['job.cron', 'job.interval'].includes(path)) return t('jobs.when')
   if (path === 'sql.on_empty') return t('builder.emptyValue')
   const key = path.slice(path.lastIndexOf('.') + 1)
   const words = key.replaceAll('_', ' ')
@@ -47,7 +49,8 @@ const choices = new Map([
 
 function valueText(setting: string, value: string): string {
   if (value === 'true' || value === 'false') return t(value === 'true' ? 'parts.on' : 'parts.off')
-  return optionalText(`builder.option.${choices.get(setting)}.${value}`) ?? value
+  const schedule = setting.startsWith('job.') ? ruleText({ [setting.slice(4)]: value }) : undefined
+  return schedule ?? optionalText(`builder.option.${choices.get(setting)}.${value}`) ?? value
 }
 
 function settingText({ setting, field, op, before, after }: IntegrationSettingChange): string {

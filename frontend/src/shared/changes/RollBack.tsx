@@ -7,12 +7,14 @@ import type { Applied, Cluster } from '../../api/types'
 import { t } from '../../text'
 import { ServerText } from '../ui/Cause'
 import { Confirm } from '../ui/Confirm'
+import { useConfirmations, warningsOf } from '../ui/confirmations'
 import { CopyCommand } from '../ui/CopyCommand'
 import { definitionLabel } from '../ui/kinds'
 import { notify } from '../ui/notice'
 import { Failed, Loading } from '../ui/states'
 import { Changes } from './Changes'
-import { grouped, keyOf, services, stopping } from './groups'
+import { Consequences } from './Consequences'
+import { grouped, services } from './groups'
 import { isConflict, rollBack } from './queries'
 import { doneAs } from './undo'
 
@@ -41,16 +43,18 @@ export function RollBack({ cluster, revision, onClose }: { cluster: Cluster; rev
   })
   const moved = act.isSuccess && act.data === undefined
   const changes = plan.data?.changes ?? []
+  const confirmations = useConfirmations(plan.data?.consequences)
   return (
     <Confirm
       cluster={cluster} title={t('history.all', { n: revision })} action={t('history.go')} size="xl"
-      busy={act.isPending} ready={plan.isSuccess && changes.length > 0} onConfirm={() => { if (plan.data) act.mutate(plan.data) }} onClose={onClose}
+      busy={act.isPending} ready={plan.isSuccess && changes.length > 0 && confirmations.complete} onConfirm={() => { if (plan.data) act.mutate(plan.data) }} onClose={onClose}
     >
       {plan.isPending && <Loading />}
       {plan.isError && <Failed error={plan.error} retry={() => void plan.refetch()} />}
       {plan.isSuccess && changes.length === 0 && <p>{t('history.nothing')}</p>}
       {moved && <div className="box warn" role="alert">{t('rollback.moved')}</div>}
-      {plan.isSuccess && changes.length > 0 && <Consequences of={plan.data} />}
+      <Consequences of={confirmations} />
+      {plan.isSuccess && changes.length > 0 && <Summary of={plan.data} />}
       {changes.length > 0 && <div style={{ maxHeight: '38vh', overflow: 'auto' }} tabIndex={0} role="region" aria-label={t('changes.title')}><Changes key={plan.dataUpdatedAt} cluster={cluster} changes={changes} /></div>}
       {act.isError && !plan.isError && <Failed error={act.error} />}
       <TextInput mt="sm" label={t('save.reason')} description={t('save.reason.help')} value={reason} maxLength={500} onChange={(event) => setReason(event.currentTarget.value)} />
@@ -59,23 +63,21 @@ export function RollBack({ cluster, revision, onClose }: { cluster: Cluster; rev
   )
 }
 
-/** What stops, what changes its code, and what cannot be as it was. */
-function Consequences({ of }: { of: Applied }) {
+/** What is deleted, what changes its code, and what cannot be as it was. */
+function Summary({ of }: { of: Applied }) {
   const changes = of.changes
   const deletes = grouped(changes).find((group) => group.op === 'delete')?.changes ?? []
-  const stops = stopping(changes)
   const others = services(changes.filter((one) => one.op !== 'delete'))
   return (
     <>
       {deletes.length > 0 && (
         <div className="box bad" role="alert">
           <strong>{t('history.deletes', { n: deletes.length })}</strong>
-          <div>{listed(deletes.map(keyOf))}</div>
-          {stops.length > 0 && <div>{t('rollback.stops', { names: listed(stops.map(keyOf)) })}</div>}
+          <div>{listed(deletes.map(definitionLabel))}</div>
         </div>
       )}
       {others.length > 0 && <div className="box warn"><strong>{t('rollback.services', { n: others.length })}</strong> {listed(others)}</div>}
-      {of.warnings?.map((warning) => <div key={warning} className="box warn"><ServerText text={warning} /></div>)}
+      {warningsOf(of).map((warning) => <div key={warning} className="box warn"><ServerText text={warning} /></div>)}
     </>
   )
 }

@@ -1,10 +1,13 @@
 // The source diff of each package that a list of changes switches to another version.
-import { useState } from 'react'
+import { useQuery } from '@tanstack/react-query'
+import { type ReactNode, useState } from 'react'
 import { problemOf } from '../../api/http'
+import * as api from '../../api/operations'
 import { t } from '../../text'
 import { FilesDiff } from '../packages/FilesDiff'
 import { useSource } from '../packages/queries'
 import { Failed, Loading } from '../ui/states'
+import { IntegrationChanges } from './IntegrationChanges'
 import { type VersionChange, versionChanges } from './versions'
 
 interface Clusters {
@@ -38,5 +41,19 @@ export function SourceDiff({ cluster, codeFrom = cluster, change }: Clusters & {
   if (failed) return problemOf(failed.error).status === 404 ? <p className="quiet">{t('changes.source.missing')}</p> : <Failed error={failed.error} retry={() => void failed.refetch()} />
   if (!after.data || (change.before && !before.data)) return <Loading />
   // A new package lists its files collapsed, because every line would be an addition.
-  return <FilesDiff before={before.data?.files ?? {}} after={after.data.files} open={change.before ? 5 : 0} />
+  const files = <FilesDiff before={before.data?.files ?? {}} after={after.data.files} open={change.before ? 5 : 0} />
+  const isIntegration = codeFrom === cluster && [before.data, after.data].every((one) => one && 'integration.yaml' in one.files)
+  return isIntegration ? <IntegrationVersions cluster={cluster} change={change}>{files}</IntegrationVersions> : files
+}
+
+/** Two versions of an integration in the terms of its editor. `children` are its files, which stand alone if the cluster cannot compare those. */
+function IntegrationVersions({ cluster, change: { before, after }, children }: { cluster: string; change: VersionChange; children: ReactNode }): ReactNode {
+  const compared = useQuery({
+    queryKey: ['integration-versions', cluster, before?.hash, after.hash], staleTime: Infinity, retry: false,
+    queryFn: ({ signal }) => api.showSource(cluster, { name: after.services[0] ?? '', hash: after.hash, against: before?.hash }, { signal }),
+  })
+  if (compared.isPending) return <Loading />
+  const diff = compared.data?.integration
+  if (!diff) return children
+  return <><IntegrationChanges diff={diff} /><details className="fold" open={diff.manual_code}><summary>{t('parts.details')}</summary>{children}</details></>
 }

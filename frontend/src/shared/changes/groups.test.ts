@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Change } from '../../api/types'
-import { grouped, services, stopping } from './groups'
+import { grouped, services } from './groups'
 
 const change = (op: Change['op'], kind: string, name: string): Change => ({ op, kind, name, diff: [] })
 const all = [change('create', 'outgoing', 'a'), change('delete', 'channel', 'b'), change('update', 'service', 'c'), change('delete', 'security', 'd'), { ...change('rename', 'service', 'e'), new_name: 'f' }]
@@ -12,6 +12,5 @@ describe('the changes of a plan', () => {
   })
   it('tell which services change and what stops', () => {
     expect(services(all)).toEqual(['c', 'f'])
-    expect(stopping(all).map((one) => one.name)).toEqual(['b'])
   })
 })

@@ -18,9 +18,4 @@ export function services(changes: readonly Change[]): string[] {
   return changes.filter((one) => one.kind === 'service').map((one) => one.new_name ?? one.name)
 }
 
-/** What stops answering or reaching out: of the kinds that do. */
-export function stopping(changes: readonly Change[]): Change[] {
-  return changes.filter((one) => one.op === 'delete' && ['channel', 'service', 'outgoing', 'job', 'certificate', 'balancer'].includes(one.kind))
-}
-
 export const keyOf = (change: { kind: string; name: string }) => `${change.kind}/${change.name}`

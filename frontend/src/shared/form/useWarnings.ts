@@ -1,24 +1,33 @@
-// Shows the warnings of a change before it is saved, in dialogs that have no review step.
+// Shows the consequences and warnings of a change before it is saved, in dialogs that have no review step.
 import { useQuery } from '@tanstack/react-query'
 import { useEffect, useRef, useState } from 'react'
+import { problemOf } from '../../api/http'
 import { writeJSON } from '../../api/json'
 import { plan } from '../../api/plan'
 import type { PlanRequest } from '../../api/types'
+import { t } from '../../text'
+import { type Confirmations, type Reviewed, useConfirmations, warningsOf } from '../ui/confirmations'
 
 export interface WarningGate {
   warnings: string[]
+  confirmations: Confirmations
   /** True while `confirm` waits for the plan. */
   checking: boolean
-  /** Calls `save`, unless there are warnings that the user has not seen. Those are shown instead. */
+  /** Calls `save`, unless there are warnings that the user has not seen, or consequences that are not confirmed. */
   confirm: (save: () => void) => void
 }
 
 /** `open` plans when the dialog opens; `confirm` waits for the first attempt to save, which suits a change that is being typed. */
 type When = 'open' | 'confirm'
 
-/** A plan that fails has no warnings, because the save reports the error. */
-export function useWarnings(key: readonly unknown[], load: (signal: AbortSignal) => Promise<string[]>, when: When): WarningGate {
-  const query = useQuery({ queryKey: ['warnings', ...key], queryFn: ({ signal }) => load(signal).catch((): string[] => []), enabled: when === 'open', gcTime: 0, staleTime: Infinity })
+const unknown = (): Reviewed => ({ consequences: [{ text: t('consequences.unknown') }] })
+
+/** A rejected plan has no warnings, because the save reports the error. So has any failed plan of something new. */
+const ofFailure = (error: unknown, when: When): Reviewed => (when === 'confirm' || Math.floor(problemOf(error).status / 100) === 4 ? {} : unknown())
+
+export function useWarnings(key: readonly unknown[], load: (signal: AbortSignal) => Promise<Reviewed>, when: When): WarningGate {
+  const query = useQuery({ queryKey: ['warnings', ...key], queryFn: ({ signal }) => load(signal).catch((error: unknown) => ofFailure(error, when)), enabled: when === 'open', gcTime: 0, staleTime: Infinity })
+  const confirmations = useConfirmations(query.data?.consequences)
   const [checking, setChecking] = useState(false)
   const open = useRef(true)
   useEffect(() => {
@@ -29,24 +38,25 @@ export function useWarnings(key: readonly unknown[], load: (signal: AbortSignal)
     setChecking(true)
     const { data } = await query.refetch({ cancelRefetch: false })
     setChecking(false)
-    if (open.current && data?.length === 0) save()
+    if (open.current && data && !data.warnings?.length && !data.consequences?.length) save()
   }
   const confirm = (save: () => void) => {
-    if (checking) return
+    if (checking || !confirmations.complete) return
     if (query.data) save()
     else void check(save)
   }
-  return { warnings: query.data ?? [], checking, confirm }
+  return { warnings: warningsOf(query.data ?? {}), confirmations, checking, confirm }
 }
 
-const usePlanWarnings = (cluster: string, request: PlanRequest, when: When): WarningGate =>
-  useWarnings([cluster, request], async (signal) => (await plan(cluster, request, signal)).warnings ?? [], when)
+/** Several definitions are saved one by one, so the valid ones are saved even if the plan is rejected. */
+const usePlanWarnings = (cluster: string, request: PlanRequest, when: When, several = false): WarningGate =>
+  useWarnings([cluster, request], (signal) => (several ? plan(cluster, request, signal).catch(unknown) : plan(cluster, request, signal)), when)
 
 /** The warnings of creating or updating definitions. */
-export function useSaveWarnings(cluster: string, definitions: readonly { kind: string; name: string; spec: unknown }[], when: When): WarningGate {
+export function useSaveWarnings(cluster: string, definitions: readonly { kind: string; name: string; spec: unknown }[], when: When, oneByOne = false): WarningGate {
   const text = writeJSON(definitions.map(({ kind, name, spec }) => ({ kind, name, spec })))
-  return usePlanWarnings(cluster, { documents: [{ name: 'draft.json', text }] }, when)
+  return usePlanWarnings(cluster, { documents: [{ name: 'draft.json', text }] }, when, oneByOne && definitions.length > 1)
 }
 
 export const useDeleteWarnings = (cluster: string, definitions: readonly { kind: string; name: string }[]): WarningGate =>
-  usePlanWarnings(cluster, { documents: [], delete: definitions.map(({ kind, name }) => `${kind}/${name}`) }, 'open')
+  usePlanWarnings(cluster, { documents: [], delete: definitions.map(({ kind, name }) => `${kind}/${name}`) }, 'open', definitions.length > 1)

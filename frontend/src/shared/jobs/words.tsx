@@ -18,6 +18,15 @@ export function scheduleText(when: string | undefined): string | undefined {
   return choice && choiceText(choice)
 }
 
+/** The words for the fields cron, interval or at of a job. It is undefined for an uncommon cron expression. */
+export function ruleText({ cron, interval, at }: Record<string, unknown>): string | undefined {
+  if (typeof at === 'string') return t('changes.once', { at })
+  if (typeof interval !== 'string') return typeof cron === 'string' ? scheduleText(cron) : undefined
+  const [, n, unit] = /^(\d+)([sd])$/.exec(interval) ?? []
+  if (unit) return t(unit === 's' ? 'integrations.every.seconds' : 'integrations.every.days', { n: Number(n) })
+  return scheduleText(interval) ?? t('changes.interval', { interval })
+}
+
 export function ScheduleText({ when }: { when: string }): ReactNode {
   const words = scheduleText(when)
   return words ? <span title={words}>{words}</span> : <code>{when}</code>

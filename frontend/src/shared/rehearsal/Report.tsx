@@ -7,6 +7,7 @@ import { optionalText, t } from '../../text'
 import { listed } from '../changes/RollBack'
 import { Original } from '../ui/Cause'
 import { labelOfID } from '../ui/kinds'
+import { extentText, fieldTitle } from './rows'
 import type { EnableSamples } from './samples'
 import { SamplesOffer } from './SamplesOffer'
 import { countsText } from './verdict'
@@ -56,30 +57,38 @@ function Differences({ of }: { of: [Difference, ...Difference[]] }): ReactNode {
   const [{ source, target }] = of
   return (
     <table className="diff">
-      <caption>{[source, target || (of.some((one) => one.field) && t('rehearsal.response'))].filter(Boolean).join(' → ')}</caption>
+      <caption>{[source, target || (of.some((one) => one.field) && t(of.every((one) => one.setting) ? 'rehearsal.settings' : 'rehearsal.response'))].filter(Boolean).join(' → ')}</caption>
       <thead>
         <tr><th>{t('rehearsal.column.field')}</th><th>{t('rehearsal.column.difference')}</th><th>{t('rehearsal.column.before')}</th><th>{t('rehearsal.column.after')}</th></tr>
       </thead>
-      {of.map(({ field, kind, count, example }) => (
-        <tbody key={`${kind} ${field}`}>
-          <tr>
-            <td className={field ? undefined : 'prose'}>{field || t('rehearsal.whole')}</td>
-            <td className="prose">{t('rehearsal.inMessages', { kind: optionalText(`rehearsal.kind.${kind}`) ?? kind, n: count })}</td>
-            <Value side="old" value={example.before} isReason={kind === 'accepted'} accepted={kind === 'rejected'} />
-            <Value side="new" value={example.after} isReason={kind === 'rejected'} accepted={kind === 'accepted'} />
-          </tr>
-          <tr>
-            <td colSpan={4} className="prose quiet rehearsal-example">{example.line ? t('rehearsal.example.line', { sample: example.sample, line: String(example.line) }) : t('rehearsal.example', { sample: example.sample })}</td>
-          </tr>
-        </tbody>
-      ))}
+      {of.map((one) => <Rows key={`${one.kind} ${one.field}`} of={one} />)}
     </table>
   )
 }
 
+function Rows({ of }: { of: Difference }): ReactNode {
+  const { field, kind, example, setting } = of
+  const absent = (accepted: boolean): string => t(accepted ? 'rehearsal.accepted' : 'rehearsal.absent')
+  return (
+    <tbody>
+      <tr>
+        <td className={field && !setting ? undefined : 'prose'}>{fieldTitle(of)}</td>
+        <td className="prose">{extentText(of)}</td>
+        <Value side="old" value={example.before} isReason={kind === 'accepted' || kind === 'skipped'} absent={absent(kind === 'rejected')} />
+        <Value side="new" value={example.after} isReason={kind === 'rejected'} absent={kind === 'skipped' ? t('rehearsal.skipped') : absent(kind === 'accepted')} />
+      </tr>
+      {!setting && (
+        <tr>
+          <td colSpan={4} className="prose quiet rehearsal-example">{example.line ? t('rehearsal.example.line', { sample: example.sample, line: String(example.line) }) : t('rehearsal.example', { sample: example.sample })}</td>
+        </tr>
+      )}
+    </tbody>
+  )
+}
+
 /** A value is shown as JSON, so that "1" differs from 1. A rejection's reason is a sentence. */
-function Value({ side, value, isReason, accepted }: { side: 'old' | 'new'; value: unknown; isReason: boolean; accepted: boolean }): ReactNode {
-  if (value === undefined) return <td className="prose quiet">{t(accepted ? 'rehearsal.accepted' : 'rehearsal.absent')}</td>
+function Value({ side, value, isReason, absent }: { side: 'old' | 'new'; value: unknown; isReason: boolean; absent: string }): ReactNode {
+  if (value === undefined) return <td className="prose quiet">{absent}</td>
   if (isReason && typeof value === 'string') return <td className="prose">{shown(value)}</td>
   return <td data-side={side}>{writeJSON(value)}</td>
 }

@@ -2,7 +2,6 @@ import type { builder as en } from '../en/builder'
 import type { Text } from '../text'
 
 export const builder = {
-  'builder.abandon': 'Trotzdem speichern, obwohl diese Nachrichten nicht wie vorgesehen zugestellt werden',
   'builder.add': 'Hinzufügen',
   'builder.allowEmpty': 'Datensatz mit leerer Liste akzeptieren',
   'builder.argument': 'Wert {n}',

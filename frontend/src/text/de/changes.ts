@@ -7,8 +7,10 @@ export const changes = {
   'changes.delete': { one: '{n} gelöscht', other: '{n} gelöscht' },
   'changes.diff': 'Unterschied von {name}',
   'changes.fields': { one: '{n} Feld', other: '{n} Felder' },
+  'changes.interval': 'Alle {interval}',
   'changes.more': { one: '{n} weitere zeigen', other: '{n} weitere zeigen' },
   'changes.nothing': 'Kein Feld wurde geändert.',
+  'changes.once': 'Einmal, am {at}',
   'changes.open': 'Alle öffnen',
   'changes.rename': { one: '{n} umbenannt', other: '{n} umbenannt' },
   'changes.source': 'Quellcode von {name}',
@@ -25,5 +27,4 @@ export const changes = {
   'rollback.more': { one: '{names} und {n} weitere', other: '{names} und {n} weitere' },
   'rollback.moved': 'Die Konfiguration hat sich inzwischen geändert. Prüfen Sie den aktualisierten Plan.',
   'rollback.services': { one: '{n} Dienst ändert sich:', other: '{n} Dienste ändern sich:' },
-  'rollback.stops': 'Wird auf allen Knoten sofort gestoppt: {names}',
 } satisfies Record<keyof typeof en, Text>

@@ -138,7 +138,6 @@ export const definitions = {
   'save.review': 'Prüfen und speichern',
   'save.stops': 'Sie deaktivieren diese Definition:',
   'save.title': '{name} speichern',
-  'save.tunnel': 'Beim Speichern wird der Tunnel neu verbunden. Ist ein Wert falsch, ist der Cluster darüber nicht mehr erreichbar, auch nicht, um die Änderung zurückzunehmen. Legen Sie zur Sicherheit zuerst einen zweiten Tunnel an und testen Sie ihn.',
   'save.unsaved': 'Noch nicht gespeichert. Der Entwurf bleibt erhalten.',
   'save.warnings': { one: 'Prüfen Sie vor dem Speichern diese Warnung:', other: 'Prüfen Sie vor dem Speichern diese {n} Warnungen:' },
   'secret.clear': 'Entfernen',

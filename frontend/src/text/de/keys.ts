@@ -21,6 +21,7 @@ export const keys = {
   'keys.gossip': 'Knotenüberwachung',
   'keys.help': 'Ablaufdaten und Schlüsselwechsel. Schlüssel werden nie angezeigt.',
   'keys.in': 'in {span}',
+  'keys.issuerOf': 'Aussteller zu: {name}',
   'keys.never': 'nie',
   'keys.ofNodes': 'Zertifikate der Knoten',
   'keys.onNodes': 'nur auf {names}',

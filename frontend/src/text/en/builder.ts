@@ -1,7 +1,6 @@
 import type { Text } from '../text'
 
 export const builder = {
-  'builder.abandon': 'Save anyway, although these messages are not delivered as planned',
   'builder.add': 'Add',
   'builder.allowEmpty': 'Accept a record in which the list is empty',
   'builder.argument': 'Value {n}',

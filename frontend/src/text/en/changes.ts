@@ -6,8 +6,10 @@ export const changes = {
   'changes.delete': { one: '{n} deleted', other: '{n} deleted' },
   'changes.diff': 'Changes to {name}',
   'changes.fields': { one: '{n} field', other: '{n} fields' },
+  'changes.interval': 'Every {interval}',
   'changes.more': { one: 'Show {n} more', other: 'Show {n} more' },
   'changes.nothing': 'No fields differ.',
+  'changes.once': 'Once, on {at}',
   'changes.open': 'Expand all',
   'changes.rename': { one: '{n} renamed', other: '{n} renamed' },
   'changes.source': 'Source code of {name}',
@@ -24,5 +26,4 @@ export const changes = {
   'rollback.more': { one: '{names} and {n} more', other: '{names} and {n} more' },
   'rollback.moved': 'The configuration changed in the meantime. Review the updated rollback plan.',
   'rollback.services': { one: '{n} service will change:', other: '{n} services will change:' },
-  'rollback.stops': 'These stop working on all nodes immediately: {names}',
 } satisfies Record<string, Text>

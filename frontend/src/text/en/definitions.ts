@@ -137,7 +137,6 @@ export const definitions = {
   'save.review': 'Review and save',
   'save.stops': 'You are disabling this definition:',
   'save.title': 'Save {name}',
-  'save.tunnel': 'Saving reconnects the tunnel. If a value is wrong, nobody can reach the cluster through it, not even to undo the change. To be safe, create a second tunnel and test it first.',
   'save.unsaved': 'Not saved yet. A draft is stored on this computer.',
   'save.warnings': { one: 'Check this warning before you save:', other: 'Check these {n} warnings before you save:' },
   'secret.clear': 'Remove',

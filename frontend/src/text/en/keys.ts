@@ -20,6 +20,7 @@ export const keys = {
   'keys.gossip': 'Node monitoring',
   'keys.help': 'Certificate expiry and key rotation. Keys are never displayed.',
   'keys.in': 'in {span}',
+  'keys.issuerOf': 'Issuer of: {name}',
   'keys.never': 'never',
   'keys.ofNodes': 'Node certificates',
   'keys.onNodes': 'only on {names}',

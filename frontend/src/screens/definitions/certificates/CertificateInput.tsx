@@ -2,13 +2,14 @@
 import { Button, PasswordInput } from '@mantine/core'
 import { type ReactNode, useState } from 'react'
 import { getAt } from '../../../api/pointer'
+import { useSummaries } from '../../../shared/changes/certificates'
 import { useForm } from '../../../shared/form/context'
 import { Explained } from '../../../shared/ui/Cause'
 import { Failed } from '../../../shared/ui/states'
 import { useSettled } from '../../../shared/ui/useSettled'
 import { t } from '../../../text'
 import './certificates.css'
-import { Expiry, useSummaries } from './summaries'
+import { Expiry } from './summaries'
 import { type Target, type Upload, useUpload } from './useUpload'
 
 /** `children` is the field's ordinary input. */

@@ -1,9 +1,8 @@
-// Hosts and expiry in place of a certificate's text, in lists and reviews.
-import { useQuery, type UseQueryResult } from '@tanstack/react-query'
+// Hosts and expiry in place of a certificate's text, in lists.
 import { type ReactNode, useMemo } from 'react'
-import * as api from '../../../api/operations'
 import { getAt } from '../../../api/pointer'
 import type { CertificateSummary, Definition } from '../../../api/types'
+import { useSummaries } from '../../../shared/changes/certificates'
 import type { ShownColumn } from '../../../shared/list/DataTable'
 import { StatusBadge } from '../../../shared/ui/Status'
 import { useNow } from '../../../shared/ui/time'
@@ -11,18 +10,6 @@ import { plainSpec } from '../../../shared/values/binding'
 import { t, timeAs } from '../../../text'
 import { RenewalBadge } from './RenewalBadge'
 import { isAutomatic, useRenewals } from './renewals'
-
-/** The summaries by text. */
-export function useSummaries(cluster: string, values: readonly unknown[]): UseQueryResult<Map<unknown, CertificateSummary | undefined>> {
-  const texts = values.filter((one): one is string => typeof one === 'string' && one !== '')
-  return useQuery({
-    queryKey: ['certificate-summaries', cluster, texts], enabled: texts.length > 0, staleTime: Infinity, gcTime: 0, retry: false,
-    queryFn: async ({ signal }) => {
-      const { items } = await api.describeCertificates(cluster, { body: { texts } }, { signal })
-      return new Map<unknown, CertificateSummary | undefined>(texts.map((text, i) => [text, items[i]?.summary]))
-    },
-  })
-}
 
 const day = (at: string): string => timeAs(at, { dateStyle: 'medium' })
 const warningPeriod = 30 * 86_400_000
@@ -60,14 +47,4 @@ export function useCertificateColumns(cluster: string, rows: readonly Definition
       { id: '.until', title: t('certificate.until'), standard: true, width: renewals?.length ? 290 : 190, value: (row) => summaryOf(row)?.until, show: expiry },
     ]
   }, [rows, data, renewals])
-}
-
-/** Replaces certificates in a diff with their summaries, as far as the cluster can describe them. */
-export function useReadableChanges<T extends { pointer: string; before?: unknown; after?: unknown }>(cluster: string, changes: readonly T[]): T[] {
-  const { data } = useSummaries(cluster, changes.flatMap(({ pointer, before, after }) => (pointer === '/certificate' ? [before, after] : [])))
-  const readable = (value: unknown) => {
-    const one = data?.get(value)
-    return one ? t('certificate.summary', { hosts: one.hosts.join(', '), day: day(one.until), issuer: one.issuer, serial: one.serial }) : value
-  }
-  return changes.map((change) => ({ ...change, before: readable(change.before), after: readable(change.after) }))
 }

@@ -6,12 +6,14 @@ import * as api from '../../../api/operations'
 import { confirmed } from '../../../api/role'
 import type { IntegrationModel, IntegrationNewDefinition, IntegrationSample, IntegrationSaved, IntegrationSaveRequest } from '../../../api/types'
 import { Changes } from '../../../shared/changes/Changes'
+import { Consequences } from '../../../shared/changes/Consequences'
 import { FileDiff } from '../../../shared/changes/FileDiff'
 import { IntegrationChanges } from '../../../shared/changes/IntegrationChanges'
 import { newKey } from '../../../shared/connections/apiKey'
 import { RehearsalBox } from '../../../shared/rehearsal/RehearsalBox'
 import { useRehearsal } from '../../../shared/rehearsal/useRehearsal'
 import { Confirm } from '../../../shared/ui/Confirm'
+import { useConfirmations, warningsOf } from '../../../shared/ui/confirmations'
 import { kindName } from '../../../shared/ui/kinds'
 import { readable } from '../../../shared/ui/readable'
 import { Failed, Shown } from '../../../shared/ui/states'
@@ -38,34 +40,32 @@ export function Save({ onSaved, onClose }: { onSaved: (outcome: Outcome) => void
   const { model, opened } = draft
   const queries = useQueryClient()
   const [definitions] = useState(() => draft.definitions.filter((one) => isUsed(draft, one)).map((one) => (typeOf(one) === 'apikey' ? put(one, ['spec', 'key'], newKey()) : one)))
-  const [answers, setAnswers] = useState({ overwrite: false, abandon: false, forget: false, reason: '' })
+  const [answers, setAnswers] = useState({ overwrite: false, forget: false, reason: '' })
   const send = (more: Partial<IntegrationSaveRequest>) => api.saveIntegration(cluster.id, { body: { model, definitions, base: opened?.base, ...more } }, { headers: confirmed(cluster) })
   const plan = useQuery({ queryKey: ['integration-plan', id, draft.version], gcTime: 0, staleTime: Infinity, retry: false, queryFn: () => send({ dry_run: true }) })
   const saving = useMutation({
-    gcTime: 0, mutationFn: () => send(answers),
+    gcTime: 0, mutationFn: () => send({ ...answers, abandon: !!plan.data?.backlog.length }), // each entry of the backlog is a confirmed consequence
     onSuccess: async (saved) => {
       await queries.resetQueries({ queryKey: ['c', cluster.id, 'services'] }) // the code editor opens whichever version is cached
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
       onSaved({ model, saved, definitions, sample: draft.sample })
     },
   })
-  const { edited = [], backlog = [] } = plan.data ?? {}
-  const questions = [
-    { name: 'overwrite', lines: edited.length > 0 ? [t('builder.edited', { files: edited.join(', ') })] : [], label: t('builder.overwrite') } as const,
-    { name: 'abandon', lines: backlog.map(readable), label: t('builder.abandon') } as const,
-  ].filter((one) => one.lines.length > 0)
+  const { edited = [] } = plan.data ?? {}
+  const confirmations = useConfirmations(plan.data?.consequences)
   return (
     <Confirm
       cluster={cluster} calm size={opened ? 'xl' : 'lg'} title={t(opened ? 'builder.save.title' : 'builder.create.title', { name: model.name })} action={t(opened ? 'builder.save' : 'builder.start')}
-      ready={plan.isSuccess && questions.every((one) => answers[one.name])} busy={saving.isPending} onConfirm={() => saving.mutate()} onClose={() => !saving.isPending && onClose()}
+      ready={plan.isSuccess && confirmations.complete && (edited.length === 0 || answers.overwrite)} busy={saving.isPending} onConfirm={() => saving.mutate()} onClose={() => !saving.isPending && onClose()}
     >
       <div className="builder-stack">
-        {questions.map(({ name, lines, label }) => (
-          <div key={name} className="box warn builder-stack">
-            {lines.map((line) => <p key={line}>{line}</p>)}
-            <Checkbox label={label} checked={answers[name]} onChange={(event) => setAnswers({ ...answers, [name]: event.currentTarget.checked })} />
+        <Consequences of={confirmations} />
+        {edited.length > 0 && (
+          <div className="box warn builder-stack">
+            <p>{t('builder.edited', { files: edited.join(', ') })}</p>
+            <Checkbox label={t('builder.overwrite')} checked={answers.overwrite} onChange={(event) => setAnswers({ ...answers, overwrite: event.currentTarget.checked })} />
           </div>
-        ))}
+        )}
         {plan.data?.memory && <MemoryNotice notice={plan.data.memory} forget={answers.forget} onChange={(forget) => setAnswers({ ...answers, forget })} />}
         {opened && <Rehearsal name={opened.model.name} definitions={definitions} plan={plan.data} />}
         <Shown of={plan}>{(planned) => <Plan plan={planned} />}</Shown>
@@ -86,14 +86,15 @@ function Rehearsal({ name, definitions, plan }: { name: string; definitions: Int
   return changes && <RehearsalBox cluster={cluster} of={rehearsing} enableSamples={enableSamplesOf(name, id)} />
 }
 
-function Plan({ plan: { changes, files, warnings, integration } }: { plan: IntegrationSaved }) {
+function Plan({ plan }: { plan: IntegrationSaved }) {
+  const { changes, files, integration } = plan
   const { cluster, draft } = useEditing()
   const { opened, model, preview } = draft
   const outcome = preview?.data ? outcomeTexts(preview.data, onInvalidOf(model) === 'fail') : []
   if (preview?.error !== undefined) outcome.push(t('builder.save.fails'))
   const translated = (line: string) => {
     const problem = preview?.problems.find(({ at, message }) => line === `${at}: ${message}`)
-    if (!problem) return line
+    if (!problem) return readable(line)
     const [, index, field] = /^targets\.(\d+)(?:\.fields\.(\d+))?/.exec(problem.at) ?? []
     const target = model.targets[Number(index)]
     if (problem.at === 'source.query.sql') return problemText(problem)
@@ -105,7 +106,7 @@ function Plan({ plan: { changes, files, warnings, integration } }: { plan: Integ
   const diffs = <div className="changes">{files.map((file) => <FileDiff key={file.path} file={file} open={file.path === 'integration.yaml'} />)}</div>
   return (
     <>
-      {[...outcome, ...warnings.map(translated)].map((line) => <div key={line} className="box warn small">{line}</div>)}
+      {[...outcome, ...warningsOf(plan).map(translated)].map((line) => <div key={line} className="box warn small">{line}</div>)}
       {opened ? (
         <div>
           {changes.length + files.length === 0 && <p>{t('builder.save.same')}</p>}

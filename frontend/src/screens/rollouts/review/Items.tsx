@@ -57,6 +57,9 @@ export function Items({ rows, scope }: { rows: Row[]; scope: Scope }): ReactNode
   )
 }
 
+/** The fields of a schedule are one item, which has the name of the first. */
+const titleOf = (fields: Field[], path: string): string => (path === 'cron' ? t('jobs.when') : pathTitle(fields, path.split('.')))
+
 function Item({ row, scope }: RowProps): ReactNode {
   const { item, entry, section, all } = row
   const answer = entry.answers.choices[item.id]?.answer
@@ -65,7 +68,7 @@ function Item({ row, scope }: RowProps): ReactNode {
   const deselectedFor = section === 'conflicts' && answer !== 'skip' && entry.plan.deselected?.get(item.id)
   const toggle = () => choose(answer ? undefined : selected ? 'skip' : 'take')
   const fields = useFields(entry.id, item.kind)
-  const label = <>{item.field ? pathTitle(fields, item.field.split('.')) : <strong><Title row={row} /></strong>} {(!item.field || item.op === 'rename') && <span className="badge" data-tone={selected ? tones[item.op] : undefined}>{t(`review.op.${item.op}`)}</span>}</>
+  const label = <>{item.field ? titleOf(fields, item.field) : <strong><Title row={row} /></strong>} {(!item.field || item.op === 'rename') && <span className="badge" data-tone={selected ? tones[item.op] : undefined}>{t(`review.op.${item.op}`)}</span>}</>
   return (
     <div className="review-item" data-item={item.id} data-selected={selected}>
       <div className={item.field ? '' : 'review-wide'}>{section === 'conflicts' ? label : <Checkbox label={label} aria-label={item.id} checked={selected} disabled={item.cause === 'no_code'} onChange={toggle} />}</div>
@@ -82,22 +85,22 @@ function Item({ row, scope }: RowProps): ReactNode {
   )
 }
 
-function Values({ row: { item, all }, field }: { row: Row; field: Field | undefined }): ReactNode {
+function Values({ row: { item, entry, all }, field }: { row: Row; field: Field | undefined }): ReactNode {
   const current = groupBy(all, (one) => show(one.item.target))
-  const entered = all.every(({ entry }) => item.id in entry.answers.values)
+  const entered = all.every((one) => item.id in one.entry.answers.values)
   return (
     <div className="review-values">
       {item.op !== 'create' && current.map((same) => (
-        <span key={same[0].entry.id}>{current.length > 1 && `${listed(same.map((one) => one.entry.name))}: `}<ShortValue field={field} side="target" value={same[0].item.target} /></span>
+        <span key={same[0].entry.id}>{current.length > 1 && `${listed(same.map((one) => one.entry.name))}: `}<ShortValue cluster={entry.id} field={field} side="target" value={same[0].item.target} /></span>
       ))}
-      <span>{item.op !== 'create' && '→ '}{entered ? t('review.entered') : <ShortValue field={field} side="source" value={item.source} />}</span>
+      <span>{item.op !== 'create' && '→ '}{entered ? t('review.entered') : <ShortValue cluster={entry.id} field={field} side="source" value={item.source} />}</span>
     </div>
   )
 }
 
 function Explanation({ row: { item, all }, scope }: RowProps): ReactNode {
   const cause = causes.has(item.cause) && !(item.cause === 'site' && item.op === 'create')
-  const key = scope.source === undefined && item.cause === 'both_changed' ? 'target_changed' : item.related === 'restore' ? 'restored' : item.cause === 'older_source' && item.related ? 'older_definition' : item.cause
+  const key = scope.source === undefined && ['both_changed', 'target_changed'].includes(item.cause) ? 'changed_since' : item.related === 'restore' ? 'restored' : item.cause === 'older_source' && item.related ? 'older_definition' : item.cause
   return (
     <div className="review-wide quiet small">
       {all.length < scope.size && `${t('review.only', { names: listed(all.map((one) => one.entry.name)) })} `}

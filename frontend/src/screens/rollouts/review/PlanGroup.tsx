@@ -5,12 +5,13 @@ import { useKinds } from '../../../api/queries'
 import type { IntegrationSummary, Kind, MergeNotice } from '../../../api/types'
 import { listed } from '../../../shared/changes/RollBack'
 import { useIntegrationLists } from '../../../shared/integrations/queries'
-import { ServerText } from '../../../shared/ui/Cause'
+import { causeText, ServerText } from '../../../shared/ui/Cause'
+import { warningsOf } from '../../../shared/ui/confirmations'
 import { type Key, t } from '../../../text'
 import { fieldTitle, itemLabel, usePlannedIntegrations } from '../labels'
 import { type Answer, type Section, withChoice } from './answers'
 import { Items, type Scope } from './Items'
-import type { Planned } from './plans'
+import type { Plan, Planned } from './plans'
 import { groupBy, type Row, rowsOf } from './rows'
 
 export function PlanGroup({ members, ...rest }: Omit<Scope, 'size'> & { members: [Planned, ...Planned[]] }): ReactNode {
@@ -72,7 +73,17 @@ interface Naming {
   integrations: string[]
 }
 
-function textOf({ code, item = '', message }: MergeNotice, { plan, answers }: Planned, { kinds, integrations }: Naming): string {
+/** The consequence that says the same as a risk about a definition. */
+const consequencesOfRisk: Readonly<Record<string, readonly string[]>> = {
+  security_removed: ['change_channel_public'], stops_running: ['change_endpoint_stops', 'change_consumer_stops', 'change_schedule_stops'],
+}
+
+function isStated({ code, item = '', message }: MergeNotice, { consequences = [] }: Plan): boolean {
+  return consequences.some(({ text, cause }) => text === message || (consequencesOfRisk[code]?.includes(cause?.code ?? '') && item.endsWith(`/${cause?.params?.name}`)))
+}
+
+function textOf({ code, item = '', message: english, cause }: MergeNotice, { plan, answers }: Planned, { kinds, integrations }: Naming): string {
+  const message = causeText(cause) ?? english
   const label = itemLabel(item, kinds, integrations)
   if (titled.has(code)) return `${t(`review.notice.${code}` as Key, { item: label })}\n${message}`
   if (!translated.has(code)) return message
@@ -91,11 +102,11 @@ function errorsOf(entry: Planned, naming: Naming): string[] {
 }
 
 function risksOf(entry: Planned, naming: Naming): string[] {
-  const { risks = [], warnings = [], packages = [], errors = [], items } = entry.plan
+  const { risks = [], packages = [], errors = [], items } = entry.plan
   const deleted = items.filter((one) => one.op === 'delete' && one.action === 'copy').map((one) => itemLabel(one.id, naming.kinds, naming.integrations))
   return [
     ...(deleted.length > 0 ? [t('review.deletes', { names: listed(deleted) })] : []),
-    ...risks.map((one) => textOf(one, entry, naming)), ...warnings,
+    ...risks.filter((one) => !isStated(one, entry.plan)).map((one) => textOf(one, entry, naming)), ...warningsOf(entry.plan),
     // With errors, the code is checked against an incomplete configuration.
     ...(errors.length > 0 ? [] : packages).flatMap((one) => one.warnings?.map(({ file, line, text }) => (file ? `${one.package}/${file}:${line}: ${text}` : text)) ?? []),
   ]

@@ -2,7 +2,10 @@
 import { Button, Checkbox } from '@mantine/core'
 import { useMutation } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
+import type { Notice } from '../../../api/types'
+import { Consequences } from '../../../shared/changes/Consequences'
 import { listed } from '../../../shared/changes/RollBack'
+import { useConfirmations } from '../../../shared/ui/confirmations'
 import { PageHeader } from '../../../shared/ui/PageHeader'
 import { Panel } from '../../../shared/ui/Panel'
 import { Blank, Failed, Loading } from '../../../shared/ui/states'
@@ -41,6 +44,12 @@ function blockedText(blocked: Planned[]): string {
   return [conflicts.length > 0 && t('review.blocked.conflicts', names(conflicts)), errors.length > 0 && t('review.blocked.errors', names(errors))].filter(Boolean).join(' ')
 }
 
+/** Names the clusters that have a consequence, unless all do. */
+function clustersWith({ text }: Notice, all: Planned[]): string | undefined {
+  const some = all.filter(({ plan }) => plan.consequences?.some((one) => one.text === text))
+  return some.length < all.length ? names(some).names : undefined
+}
+
 export function ReviewPage({ title, subtitle, source, candidates, planner, check, action, back, above, note, aside, onConfirm }: Props): ReactNode {
   const [own, plans] = usePlans(candidates, planner)
   const entries = check?.(own) ?? own
@@ -51,6 +60,8 @@ export function ReviewPage({ title, subtitle, source, candidates, planner, check
   const confirmation = useConfirmation(chosen.map((one) => one.cluster))
   const confirm = useMutation({ gcTime: 0, mutationFn: async () => { await onConfirm(chosen, others) } })
   const groups = planGroups(chosen)
+  const confirmations = useConfirmations(chosen.flatMap((one) => one.plan.consequences ?? []))
+  const answered = confirmation.given && confirmations.complete
   return (
     <div className="page review" data-review={busy ? 'planning' : 'ready'}>
       <PageHeader title={title} help={subtitle}>
@@ -58,6 +69,7 @@ export function ReviewPage({ title, subtitle, source, candidates, planner, check
       </PageHeader>
       <div className="review-columns">
         <div aria-busy={busy}>
+          <Consequences of={confirmations} where={(one) => clustersWith(one, chosen)} />
           {above?.(chosen, plans)}
           {groups.map((members) => <PlanGroup key={members[0].id} members={members} plans={plans} source={source} />)}
           {groups.length === 0 && (busy ? <Loading /> : <Blank title={t('review.empty')}><p className="quiet">{t('review.empty.help')}</p></Blank>)}
@@ -70,11 +82,11 @@ export function ReviewPage({ title, subtitle, source, candidates, planner, check
       <div className="foot">
         {confirm.isError && <Failed error={confirm.error} />}
         <div className="grow" role="status">
-          {busy ? t('review.planning') : blocked.length > 0 ? blockedText(blocked) : <>{note?.(chosen)} {others.length > 0 && t('rollout.excludes', names(others))}</>}
+          {busy ? t('review.planning') : blocked.length > 0 ? blockedText(blocked) : <>{!confirmations.complete && t('consequences.missing')} {note?.(chosen)} {others.length > 0 && t('rollout.excludes', names(others))}</>}
         </div>
         {confirmation.input}
         <Button variant="default" component="a" href={back}>{t('action.cancel')}</Button>
-        <Button disabled={busy || blocked.length > 0 || chosen.length === 0 || !confirmation.given} loading={confirm.isPending} onClick={() => confirm.mutate()}>
+        <Button disabled={busy || blocked.length > 0 || chosen.length === 0 || !answered} loading={confirm.isPending} onClick={() => confirm.mutate()}>
           {action ?? t(source === undefined ? 'rollout.revertN' : 'rollout.promoteN', { n: chosen.length })}
         </Button>
       </div>

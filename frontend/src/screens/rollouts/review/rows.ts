@@ -27,7 +27,7 @@ function planKey({ digest, items, risks = [], errors = [] }: Plan): string {
 function urgency({ plan, answers }: Planned): number {
   const sections = new Set(plan.items.map((item) => sectionOf(item, answers)))
   if (sections.has('conflicts')) return 4
-  const notices = [plan.errors, plan.missing, plan.risks, plan.warnings, ...plan.packages?.map((one) => one.warnings) ?? []]
+  const notices = [plan.errors, plan.missing, plan.consequences, plan.risks, plan.warnings, ...plan.packages?.map((one) => one.warnings) ?? []]
   const risky = notices.some((some) => !!some?.length) || plan.items.some((one) => one.op === 'delete' && sectionOf(one, answers) === 'changes')
   return (risky ? 2 : 0) + Number(sections.has('changes'))
 }
