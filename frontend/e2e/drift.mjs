@@ -1,6 +1,6 @@
 // A hotfix in production: found on Home and copied back. Then a revert in the web console, and an outage.
 import assert from 'node:assert/strict'
-import { password, patience, watch } from './kit.mjs'
+import { confirmConsequences, password, patience, watch } from './kit.mjs'
 import { mergeRequest, orders } from './merge.mjs'
 import { site } from './sites.mjs'
 
@@ -107,6 +107,7 @@ async function revert(kit, { test, plant, promote }) {
   context.setDefaultTimeout(patience)
   const [desktop, page] = [kit.page, await context.newPage()]
   watch(page, kit.broken)
+  await confirmConsequences(page)
   kit.page = page
   await kit.step('the web console reverts a promotion, and asks again after a concurrent change', async () => {
     await page.goto(plant.up.control)

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { createServer } from 'node:http'
 import { unfold } from './definitions.mjs'
-import { password, patience, watch } from './kit.mjs'
+import { confirmConsequences, password, patience, watch } from './kit.mjs'
 
 export default async function nodeui(kit) {
   const { step, look } = kit
@@ -12,6 +12,7 @@ export default async function nodeui(kit) {
   const page = await browser.newPage()
   browser.setDefaultTimeout(patience)
   watch(page, kit.broken)
+  await confirmConsequences(page)
   const before = kit.page
   kit.page = page
   const heading = (name) => page.getByRole('heading', { name, level: 1 }).waitFor()

@@ -25,7 +25,7 @@ const lanes = [{
 }, {
   theme: 'light',
   clustered: ['definitions', 'objects', 'variables', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups'],
-  standalone: ['flow', 'nodeui', 'sso', 'upgrade', 'nodes', 'forms', 'soap', 'mcp', 'devices', 'blocks', 'workflows', 'todo', 'promotion', 'rollouts', 'rehearsal', 'released', 'away'],
+  standalone: ['flow', 'nodeui', 'sso', 'upgrade', 'nodes', 'forms', 'consequences', 'soap', 'mcp', 'devices', 'blocks', 'workflows', 'todo', 'promotion', 'rollouts', 'rehearsal', 'released', 'away'],
 }]
 /** build/tiers/integration.go runs each group as a suite, and lists their names. */
 const groups = new Map(lanes.flatMap((one) => [[`${one.theme}-clustered`, one.clustered], [`${one.theme}-standalone`, one.standalone]]))

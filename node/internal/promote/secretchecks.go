@@ -42,7 +42,7 @@ func (s Secrets) Restored(current *odb.Snapshot, planned []odb.PlannedChange) (n
 			}
 			field := merge.FieldName(pointer)
 			n := secretRestored.New("kind", p.Kind, "name", p.Name, "subject", field)
-			notices = append(notices, promotionapi.MergeNotice{Code: secretRestored.Code, Item: p.Key() + "/" + field, Message: n.Text, Cause: n.Cause})
+			notices = append(notices, promotionapi.MergeNotice{Code: "secret_restored", Item: p.Key() + "/" + field, Message: n.Text, Cause: n.Cause})
 		})
 	}
 	return notices

@@ -56,6 +56,19 @@ it('a review shows every warning instead, and passes those of its fields to the 
   expect(onClose).toHaveBeenCalledWith([{ pointer: '/from', message: 'no sender' }])
 })
 
+it('a review states each consequence once, and cannot be saved until all are confirmed', async () => {
+  const consequences = [{ text: 'Anyone can then call it.' }, { text: 'messages are orphaned' }]
+  await render({ consequences, warnings: ['messages are orphaned'] }, review())
+  const boxes = () => [...document.querySelectorAll<HTMLInputElement>('.consequences input')]
+  const isDisabled = () => document.querySelector<HTMLButtonElement>('button[type=submit]')?.disabled
+  await settled(() => expect(boxes()).toHaveLength(2))
+  expect(document.body.textContent).not.toMatch(/Ready to save|before you save/)
+  act(() => boxes()[0]?.click())
+  expect(isDisabled()).toBe(true)
+  act(() => boxes()[1]?.click())
+  expect(isDisabled()).toBe(false)
+})
+
 it('a review shortens a PEM block to one line', async () => {
   const after = `-----BEGIN CERTIFICATE-----\n${'MIIB\n'.repeat(20)}12345678\n-----END CERTIFICATE-----`
   await render({ changes: [{ kind: 'notifier', name: 'ops', diff: [{ pointer: '/tls/ca', after }] }] as Plan['changes'] }, review())

@@ -121,7 +121,7 @@ func rulesOf(all []version) []alertapi.AlertRule {
 }
 
 func firesLess(before, after alertapi.AlertRule) bool {
-	laxer := after.Threshold >= muchMoreOften*before.Threshold || after.Unit == "percent" && after.Threshold >= 99
+	laxer := after.Threshold >= largeFactor*before.Threshold || after.Unit == "percent" && after.Threshold >= 99
 	if before.Condition == healthapi.ConditionCertificate { // its threshold is the time that is left
 		laxer = after.Threshold <= before.Threshold/2
 	}

@@ -44,8 +44,6 @@ const maxRecent = 1000
 
 // recentMessages returns the latest messages that a channel has accepted. complete is false if some may be missing.
 func (r *review) recentMessages(ctx context.Context, channel version) (recent []messageapi.Message, complete bool) {
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
 	page, err := r.Messages(ctx, messageapi.MessageQuery{Channel: channel.Name, Outcome: []string{"done", "failed"}, Limit: maxRecent})
 	keep := channel.at("messages.keep").String()
 	if monitoring, _ := r.all(kindMonitoring); len(monitoring) > 0 && (keep == "" || keep == kindMonitoring) {

@@ -91,6 +91,7 @@ func newCertificates(e edit) map[string]*x509.Certificate {
 func (k Reviewer) Check(before *odb.Snapshot, changes []odb.Change) error {
 	var faults odb.Faults
 	now := k.Now()
+	changes = slices.DeleteFunc(slices.Clone(changes), func(c odb.Change) bool { return c.Op == odb.Create }) // they replace nothing
 	for i, e := range newConfiguration(before, changes).edits {
 		for path, leaf := range newCertificates(e) {
 			if now.Before(leaf.NotAfter) || !e.before.isActive() {
@@ -145,15 +146,27 @@ func (r *review) reviewValidity(e edit) {
 	}
 }
 
-// hostsOf returns the hosts of a certificate definition. There are none if only the nodes have its certificate.
-func hostsOf(v version) []string {
-	if hosts := v.list("acme.hosts"); len(hosts) > 0 {
-		return hosts
+// upload describes a certificate definition. It is empty if only the nodes have the certificate.
+type upload struct {
+	hosts []string                // shared, so read only
+	key   x509.PublicKeyAlgorithm // unknown for ACME
+}
+
+// uploadOf reads each certificate once, because each is compared with all others.
+func (r *review) uploadOf(v version) upload {
+	u, known := r.uploads[v.spec]
+	if known {
+		return u
 	}
-	if leaf := leafAt(v, "certificate"); leaf != nil {
-		return keypair.Names(leaf)
+	u.hosts = v.list("acme.hosts")
+	if leaf := leafAt(v, "certificate"); leaf != nil && len(u.hosts) == 0 {
+		u = upload{keypair.Names(leaf), leaf.PublicKeyAlgorithm}
 	}
-	return nil
+	if r.uploads == nil {
+		r.uploads = map[odb.Spec]upload{}
+	}
+	r.uploads[v.spec] = u
+	return u
 }
 
 // covers reports whether a certificate for some hosts is valid for another host.
@@ -167,13 +180,13 @@ func (r *review) reviewLostHosts(ctx context.Context, e edit, remaining []versio
 	if !e.before.isActive() || !e.stops() && !e.differs("certificate", "acme.hosts") && !replacesFile() {
 		return
 	}
-	lost := hostsOf(e.before)
+	lost := slices.Clone(r.uploadOf(e.before).hosts)
 	if len(lost) == 0 {
 		lost = r.servedHosts(ctx, func(source string) bool { return source == e.before.Key() })
 		r.stateIf(len(lost) == 0, e, hostsUnknown)
 	}
 	for _, v := range remaining {
-		hosts := hostsOf(v)
+		hosts := r.uploadOf(v).hosts
 		lost = slices.DeleteFunc(lost, func(host string) bool { return covers(hosts, host) })
 	}
 	if len(lost) == 0 {
@@ -189,8 +202,6 @@ func (r *review) reviewLostHosts(ctx context.Context, e edit, remaining []versio
 // servedCertificates asks the nodes once.
 func (r *review) servedCertificates(ctx context.Context) *nodeapi.Certificates {
 	if r.served == nil {
-		ctx, cancel := context.WithTimeout(ctx, askTimeout)
-		defer cancel()
 		r.served = new(r.Certificates(ctx))
 	}
 	return r.served
@@ -218,16 +229,16 @@ func (r *review) reviewSharedHosts(e edit, all []version) {
 	if !e.after.isActive() {
 		return
 	}
-	added := hostsOf(e.after)
+	own := r.uploadOf(e.after)
+	added := own.hosts
 	if e.before.isActive() {
-		added = without(added, hostsOf(e.before))
+		added = without(added, r.uploadOf(e.before).hosts)
 	}
-	own := leafAt(e.after, "certificate")
 	for _, other := range all {
-		leaf := leafAt(other, "certificate")
-		if other.Name == e.name || own != nil && leaf != nil && own.PublicKeyAlgorithm != leaf.PublicKeyAlgorithm {
-			continue
+		u := r.uploadOf(other)
+		sameKeyType := own.key == u.key || own.key == x509.UnknownPublicKeyAlgorithm || u.key == x509.UnknownPublicKeyAlgorithm
+		if other.Name != e.name && sameKeyType {
+			r.stateEach(without(added, without(added, u.hosts)), e, hostsShared, "other", other.Name)
 		}
-		r.stateEach(without(added, without(added, hostsOf(other))), e, hostsShared, "other", other.Name)
 	}
 }

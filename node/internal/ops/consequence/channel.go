@@ -81,6 +81,10 @@ var (
 		Code: "change_tools_write",
 		Text: "AI agents can then change data through these tools of the channel {name}: {names}.",
 	}
+	duplicatesProcessed = message.Template{
+		Code: "change_duplicates_processed",
+		Text: "With {kind}/{name}, a message that its sender repeats is then processed again.",
+	}
 	listenerNeedsTLS = message.Template{
 		Code: "change_listener_needs_tls",
 		Text: "The channel {name} then rejects senders that do not use TLS.",
@@ -107,6 +111,7 @@ func (r *review) reviewChannel(ctx context.Context, e edit) {
 	r.stateIf(before.Service != after.Service && before.Service != "" && after.Service != "", e, serviceChanges, "before", before.Service, "after", after.Service)
 	r.stateIf(before.Body != after.Body && after.Body != "auto", e, formatChanges, "before", before.Body, "after", after.Body)
 	r.reviewBodyLimit(ctx, e)
+	r.stateIf(before.Queued() && after.Queued() && before.Topic.Deduplicate > 0 && after.Topic.Deduplicate == 0, e, duplicatesProcessed)
 	if !isEndpoint(before) {
 		r.reviewSource(e)
 	} else {
@@ -121,11 +126,16 @@ func (r *review) reviewChannel(ctx context.Context, e edit) {
 
 // withSuccessor pairs a channel that stops with one that starts at its address, because its callers then reach that one.
 func (r *review) withSuccessor(e edit) edit {
-	for _, other := range r.edits {
-		starts := other.kind == kindChannel && !other.before.isActive() && other.after.isActive()
-		if starts && addressOf(other.after) == addressOf(e.before) {
-			e.name, e.after = other.name, other.after
+	if r.started == nil {
+		r.started = map[string]edit{}
+		for _, other := range r.edits {
+			if other.kind == kindChannel && !other.before.isActive() && other.after.isActive() {
+				r.started[addressOf(other.after)] = other
+			}
 		}
+	}
+	if other, found := r.started[addressOf(e.before)]; found {
+		e.name, e.after = other.name, other.after
 	}
 	return e
 }

@@ -101,7 +101,7 @@ var (
 func (r *review) reviewBalancer(e edit) {
 	e = r.withDefaults(e)
 	before, after := specs[*odb.BalancerSpec](e)
-	r.stateIf(after.MaxInFlight <= before.MaxInFlight/muchMoreOften, e, requestsLimited, "count", strconv.Itoa(after.MaxInFlight))
+	r.stateIf(after.MaxInFlight <= before.MaxInFlight/largeFactor, e, requestsLimited, "count", strconv.Itoa(after.MaxInFlight))
 	isLower := before.MaxPerSource == 0 || after.MaxPerSource < before.MaxPerSource
 	r.stateIf(after.MaxPerSource > 0 && isLower, e, clientsLimited, "count", strconv.Itoa(after.MaxPerSource))
 	had, has := networksOf(before.TrustedProxies), networksOf(after.TrustedProxies)

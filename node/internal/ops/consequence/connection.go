@@ -91,7 +91,7 @@ func (r *review) reviewConnection(e edit) {
 		return
 	}
 	sameSecurity := slices.Equal(r.renamed(kindSecurity, before.Security), r.renamed(kindSecurity, after.Security))
-	if !sameSecurity || e.differs("username") || r.replacesSecret(e, "/password", "/sftp/private_key", "/tls/key") {
+	if !sameSecurity || e.differs("username") || r.replacesSecret(e, secretPointers(e.before)...) {
 		r.stateEach(r.usersOf(e), e, loginChanges)
 	}
 	lostCAs, _ := compareAuthorities(before.TLS.CA, after.TLS.CA)

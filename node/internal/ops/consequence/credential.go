@@ -71,6 +71,7 @@ func (r *review) reviewCredential(e edit) {
 			r.stateEach(users, e, pgpKeyChanges)
 		}
 	default:
+		r.stateIf(len(guarded) > 0 && e.becomes("hmac.deduplicate", "0s"), e, duplicatesProcessed)
 		replaced := r.replacesCredential(e)
 		narrows, widens := compareConditions(e)
 		if replaced || narrows {

@@ -57,7 +57,7 @@ func TestConsequencesOfDefinitions(t *testing.T) {
 		codes, text string
 	}{
 		"a description":           {change: with("channel/orders", "description: new")},
-		"a timeout":               {change: with("outgoing/erp", "timeout: 1m")},
+		"a timeout":               {change: with("outgoing/erp", "timeout: 5s")},
 		"a new public channel":    {change: definitions{"channel/new": "path: /new, service: mail"}},
 		"a parameter's name":      {change: edited("channel/orders", "{id}", "{number}")},
 		"every method":            {change: edited("channel/orders", "POST", "ANY")},
@@ -78,6 +78,9 @@ func TestConsequencesOfDefinitions(t *testing.T) {
 		"an excluded caller":      {edited("channel/orders", "10.0.0.0/24", "10.0.0.8"), "callers_excluded", "10.0.0.7"},
 		"a small body":            {with("channel/orders", "max_body: 1KiB"), "messages_too_large", "1KiB"},
 		"a rate limit":            {with("channel/orders", "rate_limit: {requests: 1}"), "rate_limit", "1 per 1s"},
+		"a short timeout":         {with("outgoing/erp", "timeout: 100ms"), "timeout", "100ms instead of 30s"},
+		"one node":                {with("channel/inbox", "nodes: edge"), "bound_to_node", "edge"},
+		"repeated deliveries":     {edited("security/hook", "<signing>", "<signing>, deduplicate: 0s"), "duplicates_processed", "security/hook"},
 		"a disabled channel":      {with("channel/hook", "enabled: false"), "endpoint_stops", "POST /hook"},
 		"a deleted consumer":      {definitions{"channel/inbox": deleted}, "consumer_stops", "files *.csv"},
 		"another pattern":         {edited("channel/inbox", "*.csv", "*.txt"), "source", "*.txt"},

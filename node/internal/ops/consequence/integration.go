@@ -1,7 +1,6 @@
 package consequence
 
 import (
-	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -61,11 +60,14 @@ func (r *review) reviewIntegrations(ctx context.Context) {
 			continue
 		}
 		compared[after.Package] = true
-		had, errBefore := r.modelOf(ctx, before.Hash)
-		has, errAfter := r.modelOf(ctx, after.Hash)
-		if cmp.Or(errBefore, errAfter) != nil {
+		var had *model.Model
+		has, err := r.modelOf(ctx, after.Hash)
+		if has != nil {
+			had, err = r.modelOf(ctx, before.Hash)
+		}
+		if err != nil {
 			r.state(codeUnknown, "name", after.Package)
-		} else if had != nil && has != nil {
+		} else if had != nil {
 			r.reviewIntegration(ctx, edit{kind: "integration", name: after.Package}, *had, *has)
 		}
 	}
@@ -137,8 +139,6 @@ func (r *review) reviewMemory(ctx context.Context, e edit, before, after model.M
 	if !forgets || !exists || before.ChangedStep() == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
-	defer cancel()
 	keys, err := r.RememberedKeys(ctx, service)
 	r.stateIf(err != nil, e, recordsUnknown)
 	r.stateIf(err == nil && keys > 0, e, recordsRepeated, "count", strconv.Itoa(keys))

@@ -15,8 +15,11 @@ import (
 	"signalbox.internal/odb/message"
 )
 
-// askTimeout limits each question to the cluster. Without a response, the consequence is stated as unknown.
-const askTimeout = 3 * time.Second
+// askTimeout limits all questions of one review to the cluster. Without a response, a consequence is stated as unknown.
+const askTimeout = 5 * time.Second
+
+// largeFactor is the factor from which the change of a frequency or a limit has a consequence.
+const largeFactor = 10
 
 // Reviewer has what the cluster knows besides its configuration. It asks only if a change makes that necessary.
 type Reviewer struct {
@@ -48,8 +51,11 @@ type review struct {
 	files map[string]map[string][]byte
 	now   time.Time
 
-	users  map[string][]string   // see [review.usersOf]
-	served *nodeapi.Certificates // see [review.servedCertificates]
+	users   map[string][]string   // see [review.usersOf]
+	served  *nodeapi.Certificates // see [review.servedCertificates]
+	started map[string]edit       // see [review.withSuccessor]
+	uploads map[odb.Spec]upload   // see [review.uploadOf]
+
 	found  []message.Notice
 	stated map[string]bool
 }
@@ -59,6 +65,8 @@ func (k Reviewer) Consequences(ctx context.Context, change Change) []message.Not
 	if len(change.Changes) == 0 {
 		return nil
 	}
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
 	r := &review{Reviewer: k, configuration: newConfiguration(change.Before, change.Changes), files: change.Files, now: k.Now(), stated: map[string]bool{}}
 	for _, e := range r.edits {
 		r.reviewDefinition(ctx, e)
@@ -106,6 +114,7 @@ func (r *review) reviewDefinition(ctx context.Context, e edit) {
 	if e.remainsActive() {
 		r.reviewTLS(e)
 		r.reviewAllowedNetworks(e)
+		r.reviewTimeouts(e)
 	}
 }
 

@@ -48,12 +48,8 @@ var (
 	}
 )
 
-const (
-	// comparedPeriod is the time in which the runs of two schedules are counted. The sentences name it.
-	comparedPeriod = 30 * 24 * time.Hour
-	// muchMoreOften is the factor from which a schedule counts as much faster or slower.
-	muchMoreOften = 10
-)
+// comparedPeriod is the time in which the runs of two schedules are counted. The sentences name it.
+const comparedPeriod = 30 * 24 * time.Hour
 
 func (r *review) reviewJob(e edit) {
 	if !e.before.isActive() {
@@ -115,9 +111,9 @@ func (r *review) compareSchedules(e edit, before, after timetable.Rule) {
 	switch {
 	case !isDue:
 		r.stateIf(wasDue, e, scheduleEnds)
-	case has >= muchMoreOften*max(had, 1):
+	case has >= largeFactor*max(had, 1):
 		r.stateOf(e, scheduleFaster, counts...)
-	case had >= muchMoreOften*max(has, 1):
+	case had >= largeFactor*max(has, 1):
 		r.stateOf(e, scheduleSlower, counts...)
 	}
 }

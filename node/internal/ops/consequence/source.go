@@ -45,6 +45,10 @@ var (
 		Code: "change_order_lost",
 		Text: "The channel {name} then processes several messages at a time, so a later one can overtake an earlier one.",
 	}
+	boundToNode = message.Template{
+		Code: "change_bound_to_node",
+		Text: "The channel {name} then processes messages only while a node with the name {node} is running.",
+	}
 	valuesRemoved = message.Template{
 		Code: "change_values_removed",
 		Text: "The channel {name} then no longer reads these values: {names}.",
@@ -88,6 +92,7 @@ func (r *review) reviewSource(e edit) {
 	}
 	r.stateIf(!moves && forgetsProgress(e), e, sourceForgets)
 	r.stateIf(after.Transport == "mqtt" && before.MQTT.QoS > 0 && after.MQTT.QoS == 0, e, deliveryUnreliable)
+	r.stateIf(before.Nodes != after.Nodes && after.Nodes != "all" && after.Nodes != "one", e, boundToNode, "node", after.Nodes)
 	r.stateIf(before.MaxInFlight == 1 && after.MaxInFlight > 1, e, orderLost)
 	r.stateEach(slices.Concat(
 		without(e.before.list("modbus.registers.@keys"), e.after.list("modbus.registers.@keys")),

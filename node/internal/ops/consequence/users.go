@@ -82,8 +82,19 @@ func (r *review) reviewUsers(e edit) {
 // change only the ciphertext.
 func (r *review) replacesSecret(e edit, pointers ...string) bool {
 	return slices.ContainsFunc(pointers, func(pointer string) bool {
-		return e.differs(strings.ReplaceAll(pointer[1:], "/", ".")) && r.secretAt(e.before, pointer) != r.secretAt(e.after, pointer)
+		field, _, _ := strings.Cut(pointer[1:], "/")
+		return e.differs(field) && r.secretAt(e.before, pointer) != r.secretAt(e.after, pointer)
 	})
+}
+
+// secretPointers returns the places of a definition's secrets, including credentials in headers.
+func secretPointers(v version) (pointers []string) {
+	for pointer, value := range odb.ValuesOf(v.spec) {
+		if !value.Secret.IsZero() {
+			pointers = append(pointers, pointer)
+		}
+	}
+	return pointers
 }
 
 // secretAt returns a text that is equal for equal secrets. It must not be shown.

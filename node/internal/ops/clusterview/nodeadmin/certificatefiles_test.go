@@ -11,6 +11,7 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 
 	"signalbox.internal/build/testkit"
+	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/nodeapi"
 	"signalbox.internal/odb"
@@ -32,7 +33,8 @@ func upload(t *testing.T, password string, contents ...string) (nodeapi.Uploaded
 		body.Files = append(body.Files, nodeapi.CertificateFile{Name: "file", Content: []byte(content)})
 	}
 	sealer := &recordingSealer{}
-	out, err := Handlers{Sealer: sealer}.readCertificateFiles(nil, wire.WithBody(body))
+	call := &endpoint.Call{Env: &endpoint.Env{Running: func() *odb.Snapshot { return nil }}}
+	out, err := Handlers{Sealer: sealer}.readCertificateFiles(call, wire.WithBody(body))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,5 +120,21 @@ func must[T any](value T, err error) func(*testing.T) T {
 			t.Fatal(err)
 		}
 		return value
+	}
+}
+
+func TestRenewedBy(t *testing.T) {
+	t.Parallel()
+	issue := func(hosts ...string) *x509.Certificate {
+		return testkit.Issue(t, nil, testkit.Wanted{Hosts: hosts}).Leaf
+	}
+	pem := toPEM("CERTIFICATE", issue("shop.example.com", "api.example.com").Raw)
+	spec := must(json.Marshal(map[string]any{"certificate": pem, "key": map[string]string{"ref": "env:KEY"}}))(t)
+	snap := must(odb.NewSnapshot(1, []odb.Definition{{Kind: "certificate", Name: "web", Spec: spec}}))(t)
+	if got := renewedBy(snap, issue("api.example.com", "shop.example.com", "new.example.com")); got != "web" {
+		t.Errorf("got %q for a certificate with all its hosts, want web", got)
+	}
+	if got := renewedBy(snap, issue("shop.example.com")); got != "" {
+		t.Errorf("got %q for a certificate that lacks a host", got)
 	}
 }
