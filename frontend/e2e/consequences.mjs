@@ -53,7 +53,7 @@ async function channel({ step, at, page, field, button, dialog, api, look, creat
   })
   await step('a rollback needs a confirmation of each consequence', async () => {
     await at(`/history/${open.revision}`)
-    await page.getByRole('button', { name: new RegExp(`^Roll back .*${open.revision}`) }).first().click()
+    await button(`Roll everything back to revision ${open.revision}`).click()
     await dialog.getByRole('checkbox', { name: /Anyone can then call/ }).check()
     const submit = dialog.locator('button[type=submit]')
     assert.ok(await submit.isDisabled())

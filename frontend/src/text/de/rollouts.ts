@@ -6,7 +6,7 @@ export const rollouts = {
   'review.blocked.conflicts': 'Klären Sie die Konflikte von {names}.',
   'review.blocked.errors': 'Beheben Sie die Fehler von {names}.',
   'review.cause.both_changed': 'In der Quelle und im Ziel geändert.',
-  'review.cause.changed_since': 'Nach dieser Revision erneut geändert.',
+  'review.cause.changed_since': 'Nach dieser Revision geändert.',
   'review.cause.cluster_setting': 'Eine Einstellung des Clusters selbst.',
   'review.cause.dependency': 'Eine Abhängigkeit, die das Ziel bereits hat.',
   'review.cause.drift': 'Eine lokale Änderung. Das Kopieren ersetzt auch neuere Änderungen an diesem Eintrag.',

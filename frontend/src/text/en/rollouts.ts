@@ -5,7 +5,7 @@ export const rollouts = {
   'review.blocked.conflicts': 'Answer the conflicts of {names}.',
   'review.blocked.errors': 'Fix the errors of {names}.',
   'review.cause.both_changed': 'Changed in the source and on the target.',
-  'review.cause.changed_since': 'Changed again after that revision.',
+  'review.cause.changed_since': 'Changed after that revision.',
   'review.cause.cluster_setting': 'A setting of the cluster itself.',
   'review.cause.dependency': 'A dependency that the target already has.',
   'review.cause.drift': 'A local change. Promoting it also replaces any newer work on this item.',
