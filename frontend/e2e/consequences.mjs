@@ -52,8 +52,7 @@ async function channel({ step, at, page, field, button, dialog, api, look, creat
     await look('consequence-revert')
   })
   await step('a rollback needs a confirmation of each consequence', async () => {
-    await at(`/history/${open.revision}`)
-    await button(`Roll everything back to revision ${open.revision}`).click()
+    await at(`/history?back=${open.revision}`)
     await dialog.getByRole('checkbox', { name: /Anyone can then call/ }).check()
     const submit = dialog.locator('button[type=submit]')
     assert.ok(await submit.isDisabled())
@@ -83,7 +82,7 @@ async function renewal({ step, at, page, button, dialog, api, look, create }) {
   await step('the history describes the certificate', async () => {
     const { revision, spec } = (await api('definitions/certificate/c.shop')).body
     assert.deepEqual([spec.certificate, spec.description], [next.certificate, 'of the shop'])
-    await at(`/history/${revision}`)
+    await at(`/history/compare?from=${revision - 1}&to=${revision}`)
     await page.locator('pre.yaml').getByText(/localhost; valid until/).first().waitFor()
     await look('certificate-history')
   })
