@@ -115,7 +115,9 @@ func TestWrongKeyInFileIsAWarning(t *testing.T) {
 	docs := documentOf("certificate", "shop", `{"certificate":`+jsonText(next.Cert)+`,"key":{"ref":`+jsonText("file:"+file)+`}}`)
 	plan := must2(c.Call(t.Context(), projectapi.PlanOp, wire.WithBody(projectapi.PlanRequest{Documents: docs})))(t)
 	wantKeyWarning(t, "the plan", plan.Warnings)
-	if want := []revisionapi.FieldWarning{{Kind: "certificate", Name: "shop", Pointer: "/key", Message: plan.Warnings[0]}}; !slices.Equal(plan.FieldWarnings, want) {
-		t.Errorf("got %+v, want %+v", plan.FieldWarnings, want)
+	cause := plan.FieldWarnings[0].Cause
+	want := []revisionapi.FieldWarning{{Kind: "certificate", Name: "shop", Pointer: "/key", Message: plan.Warnings[0], Cause: cause}}
+	if !slices.Equal(plan.FieldWarnings, want) || !cause.Is("key_pair_mismatch_on_node") {
+		t.Errorf("got %+v with %+v, want %+v with its cause", plan.FieldWarnings, cause, want)
 	}
 }
