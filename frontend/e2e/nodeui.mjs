@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { createServer } from 'node:http'
 import { unfold } from './definitions.mjs'
-import { password, patience, watch } from './kit.mjs'
+import { confirmConsequences, password, patience, watch } from './kit.mjs'
 
 export default async function nodeui(kit) {
   const { step, look } = kit
@@ -12,6 +12,7 @@ export default async function nodeui(kit) {
   const page = await browser.newPage()
   browser.setDefaultTimeout(patience)
   watch(page, kit.broken)
+  await confirmConsequences(page)
   const before = kit.page
   kit.page = page
   const heading = (name) => page.getByRole('heading', { name, level: 1 }).waitFor()
@@ -77,7 +78,7 @@ export default async function nodeui(kit) {
       await page.getByLabel('Name', { exact: true }).first().fill('node.partner')
       await page.locator('[id="f/url"]').fill('http://127.0.0.1:9/x')
       await button('Review and save').click()
-      await page.getByText(/Ready to save|warnings? before you save/).waitFor()
+      await page.getByText(/Ready to save|warnings? before you save|consequences? of the change/).waitFor()
       await button('Save').click()
       await heading('node.partner')
       const { body } = await ask(`clusters/${id}/v1/history?limit=1`)
@@ -219,7 +220,7 @@ export default async function nodeui(kit) {
       await page.getByText('Restored your unsaved changes').waitFor()
       assert.equal(await page.locator('[id="f/timeout"]').inputValue(), '7s')
       await button('Review and save').click()
-      await page.getByText(/Ready to save|warnings? before you save/).waitFor()
+      await page.getByText(/Ready to save|warnings? before you save|consequences? of the change/).waitFor()
       await button('Save').click()
       await page.getByText('version 2').waitFor()
     })
