@@ -18,6 +18,7 @@ type ACMERules struct {
 	Allow       []string   `json:"allow" title:"Allowed networks" help:"The CA and its proxy may have a private, loopback or metadata address only if it is in one of these networks." example:"10.20.0.0/16" class:"site"`
 	AcceptTerms bool       `json:"accept_terms" title:"Accept the CA's terms of service" help:"Required to order a certificate. Public CAs publish the host names of every certificate." class:"site"`
 	Challenge   string     `json:"challenge" title:"Challenge" help:"How the CA verifies each host. auto: on port 80 or port 443, whichever reaches the traffic port; http-01: on port 80; tls-alpn-01: on port 443." enum:"auto,http-01,tls-alpn-01" default:"auto" advanced:"true" class:"site"`
+	Profile     string     `json:"profile,omitempty" title:"Certificate profile" help:"The kind of certificate to order, such as tlsserver or shortlived, if the CA offers a choice. If empty, the CA chooses, except that IP addresses get shortlived where it is offered. At Let's Encrypt, such a certificate lasts about six days." advanced:"true" class:"site"`
 	EABKeyID    string     `json:"eab_key_id" title:"External account key ID" help:"Key ID for external account binding (EAB), if the CA requires an existing customer account." advanced:"true" class:"site"`
 	EABKey      Secret     `json:"eab_key" title:"External account HMAC key" help:"The Base64 key that the CA issued with the key ID." advanced:"true" class:"site"`
 	TLS         TLSRules   `json:"tls" title:"TLS" help:"Server verification and client certificate for the directory URL." advanced:"true"`
@@ -38,6 +39,7 @@ func (r *ACMERules) Active() bool { return r != nil && len(r.Hosts) > 0 }
 func (r *ACMERules) tidy() {
 	r.TLS.tidy()
 	r.Email, r.Directory = strings.TrimSpace(r.Email), strings.TrimSpace(r.Directory)
+	r.Profile = strings.TrimSpace(r.Profile)
 	for i, host := range r.Hosts {
 		r.Hosts[i] = strings.TrimSuffix(strings.ToLower(strings.TrimSpace(host)), ".")
 		if address, err := netip.ParseAddr(r.Hosts[i]); err == nil {

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"signalbox.internal/odb/message"
 )
 
 // BodyMCP is the body setting of a channel that offers services as tools through the Model Context Protocol.
@@ -17,9 +19,27 @@ const MCPStatusTool = "workflow_status"
 // toolName matches the names that all common clients accept.
 var toolName = regexp.MustCompile(`^[A-Za-z0-9_-]{1,64}$`)
 
+// scopeToken matches one OAuth scope (RFC 6749, 3.3).
+var scopeToken = regexp.MustCompile(`^[!#-\[\]-~]{1,255}$`)
+
+var (
+	invalidScope = message.Template{
+		Code: "mcp_scope_invalid",
+		Text: "must be one scope of at most 255 ASCII characters, without spaces, quotes or backslashes; list each scope separately",
+	}
+	scopesWithoutSecurity = message.Template{
+		Code: "mcp_scopes_without_security",
+		Text: "applies only to a channel with JWT security; add that, or remove the scopes",
+	}
+)
+
+// IsScope reports whether text is one OAuth scope, which a header can quote unchanged.
+func IsScope(text string) bool { return scopeToken.MatchString(text) }
+
 // MCPServer holds the settings of a channel with body=mcp.
 type MCPServer struct {
-	Tools []MCPTool `json:"tools" title:"Tools" help:"The services that AI agents can call, at most 200. A tool has the name of its service, with _ for each dot." required:"true" class:"portable"`
+	Tools  []MCPTool `json:"tools" title:"Tools" help:"The services that AI agents can call, at most 200. A tool has the name of its service, with _ for each dot." required:"true" class:"portable"`
+	Scopes []string  `json:"scopes,omitempty" title:"Scopes" help:"The OAuth scopes that clients are told to request for a token. If empty, the scope or scp claim that the channel's JWT security requires. Set them if the provider expects another name, as Entra ID does with api://APP-ID/SCOPE. They are not checked." example:"orders.read" advanced:"true" class:"site"`
 }
 
 // MCPTool offers one service as a tool.
@@ -76,6 +96,18 @@ func (s *ChannelSpec) validateMCP(f *Faults) {
 	conflict("/messages/samples", s.Messages.Samples > 0, "tool calls cannot be rehearsed")
 	conflict("/zato", len(s.Zato) > 0, "tools receive JSON")
 	s.validateTools(f)
+	s.validateScopes(f)
+}
+
+func (s *ChannelSpec) validateScopes(f *Faults) {
+	if len(s.MCP.Scopes) > 0 && len(s.Security) == 0 {
+		f.Report("/mcp/scopes", scopesWithoutSecurity.New())
+	}
+	for i, scope := range s.MCP.Scopes {
+		if !IsScope(scope) {
+			f.Report("/mcp/scopes/"+strconv.Itoa(i), invalidScope.New())
+		}
+	}
 }
 
 func (s *ChannelSpec) validateTools(f *Faults) {
