@@ -98,6 +98,8 @@ var (
 	Purges = cursor(Declaration{Name: "purges", Owner: "storage/purge"})
 	// ACMEState holds the account, certificate and retry state of each automatic certificate, by the ID of its definition.
 	ACMEState = cursor(Declaration{Name: "acme", Owner: "traffic/acme"})
+	// ACMEAccounts holds the accounts that automatic certificates share, by a digest of the directory and the EAB key ID.
+	ACMEAccounts = cursor(Declaration{Name: "acme-accounts", Owner: "traffic/acme"})
 	// ChannelPosition is the position of a channel's source, by ID or ID/PARTITION.
 	ChannelPosition = cursor(Declaration{Name: "channel/*", Owner: "traffic/consumer", Rejoin: ReportedAsPosition})
 	// LastArrival is the time of a channel's last message, by its ID.
@@ -156,7 +158,7 @@ var (
 	PauseLease = lease(Declaration{Name: "cluster-pause", Owner: "storage/pause"})
 	// PurgesLease orders the writers of [Purges].
 	PurgesLease = lease(Declaration{Name: "purges", Owner: "storage/purge"})
-	// ACMELease is held by the node that changes an entry of [ACMEState], by its key.
+	// ACMELease is held by the node that changes an entry of [ACMEState], by KEY, or of [ACMEAccounts], by account/KEY.
 	ACMELease = lease(Declaration{Name: "acme/*", Owner: "traffic/acme"})
 	// ChannelLease is held by a channel's consumer, by ID, or during the update of a shared entry, by ID/KEY.
 	ChannelLease = lease(Declaration{Name: "channel/*", Owner: "traffic/consumer"})

@@ -30,6 +30,9 @@ type attempt struct {
 	def       definition
 	transport *transport
 	client    *protocol.Client
+
+	profiles      map[string]any // that the CA offers
+	hasRegistered bool           // an attempt registers at most one account
 }
 
 // maintain does the work that is due for a definition.
@@ -38,6 +41,9 @@ func (m *Manager) maintain(ctx context.Context, d definition) error {
 		a := &attempt{entry: e, def: d}
 		defer a.close()
 		switch now := a.now(); {
+		case e.hasObsoleteOrder(d, now):
+			e.Order = openOrder{}
+			return e.save(ctx)
 		case e.isOrderDue(d, now):
 			return a.order(ctx)
 		case e.isCheckDue(d, now):
@@ -75,7 +81,10 @@ func (a *attempt) connect(ctx context.Context) (err error) {
 	defer response.Body.Close()
 	var directory struct {
 		NewOrder string
-		Meta     struct{ TermsOfService string }
+		Meta     struct {
+			TermsOfService string
+			Profiles       map[string]any
+		}
 	}
 	if response.StatusCode >= http.StatusInternalServerError || a.transport.throttled {
 		return fmt.Errorf("%s responded with status %d", url, response.StatusCode)
@@ -83,7 +92,7 @@ func (a *attempt) connect(ctx context.Context) (err error) {
 	if json.NewDecoder(response.Body).Decode(&directory) != nil || directory.NewOrder == "" {
 		return failure.New(fmt.Sprintf("%s is not an ACME directory (status %d)", url, response.StatusCode), cause(acmeapi.CauseBadDirectory))
 	}
-	a.Terms = directory.Meta.TermsOfService
+	a.Terms, a.profiles = directory.Meta.TermsOfService, directory.Meta.Profiles
 	return nil
 }
 
@@ -135,17 +144,24 @@ func (a *attempt) order(ctx context.Context) error {
 	switch {
 	case err == nil:
 		a.succeed(ctx)
+	case errors.Is(err, errProcessing):
 	case ctx.Err() == nil && !errors.Is(err, errNotStored):
+		if before.hasOrder(a.def) {
+			a.Retry.Attempts++
+		}
 		a.fail(ctx, err)
 	}
 	return a.finish(ctx)
 }
 
 // begin counts the attempt, so that a node that crashes repeatedly cannot order in a loop. The first
-// interruption causes no wait.
+// interruption causes no wait. An attempt that continues the stored order counts only if it fails.
 func (a *attempt) begin(ctx context.Context) error {
 	a.Requested, a.Retry = false, a.retryOf(a.def)
 	a.Retry.Next = a.now()
+	if a.hasOrder(a.def) {
+		return a.report(ctx, acmeapi.StepIssuing, nil)
+	}
 	if a.Retry.Attempts > 0 {
 		a.Retry.Next = a.Retry.Next.Add(a.Certificate.retryDelay(firstRetry, a.Retry.Attempts, a.now()))
 	}

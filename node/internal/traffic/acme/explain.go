@@ -13,6 +13,7 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/wire/acmeapi"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -20,6 +21,14 @@ const maxErrorText = 1000
 
 // errNotStored is a failure of the ODB, which says nothing about the CA.
 var errNotStored = errors.New("store the state of the order")
+
+// notStored marks an error of the ODB, which can be nil.
+func notStored(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%w: %w", errNotStored, err)
+}
 
 func cause(code string) *base.Cause { return base.NewCause(code) }
 
@@ -111,7 +120,7 @@ func explain(err error, t *transport) (notice *base.Notice, rejected bool) {
 		notice.Cause = cause(base.CauseServerError)
 		return notice, false
 	case !isProblem:
-		notice.Cause = cmp.Or(failure.Classify(err), cause(acmeapi.CauseOrderFailed))
+		notice.Cause = cmp.Or(message.CauseOf(err), failure.Classify(err), cause(acmeapi.CauseOrderFailed))
 		return notice, t.status != 0
 	case isAccount || problem.Type == protocol.ProblemTypeUserActionRequired:
 		notice.Cause = cause(acmeapi.CauseAccountRejected)

@@ -32,7 +32,7 @@ func encodeKey(key crypto.PrivateKey) (string, error) {
 func decodeKey(text string) (crypto.Signer, error) {
 	found, err := keypair.Read([]byte(text))
 	if err != nil || len(found.Keys) == 0 {
-		return nil, errors.New("the stored account key is invalid")
+		return nil, errors.New("a stored key is invalid")
 	}
 	return found.Keys[0], nil
 }

@@ -191,7 +191,8 @@ func (m *Manager) hasWork(d definition) bool {
 		w.notBefore, w.failures = time.Time{}, 0
 	}
 	now := m.cfg.Now().Add(w.offset)
-	return time.Now().After(w.notBefore) && (s.isOrderDue(d, now) || s.isCheckDue(d, now))
+	isDue := s.isOrderDue(d, now) || s.isCheckDue(d, now)
+	return s.hasObsoleteOrder(d, now) || isDue && time.Now().After(w.notBefore)
 }
 
 // worker returns the worker of a definition. The caller holds mu.

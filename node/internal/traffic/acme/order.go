@@ -9,7 +9,13 @@ import (
 	protocol "github.com/mholt/acmez/v3/acme"
 
 	"signalbox.internal/node/wire/acmeapi"
+	"signalbox.internal/odb/message"
 )
+
+var orderDenied = message.Template{
+	Code: "acme_order_denied",
+	Text: "the CA does not permit the account to order these hosts; remove the host that it names, or have it approved: {detail}",
+}
 
 // challengeTypes returns the types to try, starting with the one that succeeded last.
 func (a *attempt) challengeTypes() []string {
@@ -23,8 +29,11 @@ func (a *attempt) challengeTypes() []string {
 	return types
 }
 
-// obtain places one order for each challenge type until one is validated, and sets the certificate.
+// obtain sets the certificate. Without a stored order, it places one for each challenge type until one is validated.
 func (a *attempt) obtain(ctx context.Context) error {
+	if a.hasOrder(a.def) {
+		return a.resume(ctx)
+	}
 	var failed validationErrors
 	for _, challengeType := range a.challengeTypes() {
 		login, order, err := a.placeOrder(ctx)
@@ -46,18 +55,21 @@ func (a *attempt) obtain(ctx context.Context) error {
 
 // placeOrder creates an order. It replaces an account that the CA has forgotten or deactivated.
 func (a *attempt) placeOrder(ctx context.Context) (protocol.Account, protocol.Order, error) {
-	wanted := protocol.Order{Replaces: a.replaces()}
+	profile, err := chooseProfile(a.def.S.ACME, a.profiles)
+	wanted := protocol.Order{Profile: profile, Replaces: a.replaces()}
+	if err != nil {
+		return protocol.Account{}, wanted, err
+	}
 	for _, host := range a.def.S.ACME.Hosts {
 		wanted.Identifiers = append(wanted.Identifiers, identifierOf(host))
 	}
-	for mayRegister := a.Account.URL != ""; ; {
+	for {
 		login, err := a.login(ctx)
 		if err != nil {
 			return login, wanted, err
 		}
 		order, err := a.client.NewOrder(ctx, login, wanted)
 		problem, isProblem := problemOf(err)
-		isUnknown := problem.Type == protocol.ProblemTypeAccountDoesNotExist || problem.Type == protocol.ProblemTypeUnauthorized
 		switch {
 		case err == nil:
 			a.updateContact(ctx, login)
@@ -66,8 +78,12 @@ func (a *attempt) placeOrder(ctx context.Context) (protocol.Account, protocol.Or
 			return login, order, err
 		case wanted.Replaces != "": // an interrupted order may have replaced it already
 			wanted.Replaces = ""
-		case isUnknown && mayRegister:
-			a.Account, mayRegister = account{}, false
+		case !a.hasRegistered && a.isClosed(ctx, login, problem):
+			if err := a.useSharedAccount(ctx, a.Account.Key); err != nil {
+				return login, order, err
+			}
+		case problem.Type == protocol.ProblemTypeUnauthorized:
+			return login, order, orderDenied.New("detail", printable(describe(problem)))
 		default:
 			return login, order, err
 		}
@@ -126,36 +142,5 @@ func (a *attempt) validate(ctx context.Context, login protocol.Account, order pr
 		}
 	}
 	a.Challenge = challengeType
-	return nil
-}
-
-// finalize has the CA issue a certificate for a new key.
-func (a *attempt) finalize(ctx context.Context, login protocol.Account, order protocol.Order) error {
-	if err := a.report(ctx, acmeapi.StepIssuing, nil); err != nil {
-		return err
-	}
-	key, keyText, err := newKey()
-	if err != nil {
-		return err
-	}
-	request, err := newRequest(key, a.def.S.ACME.Hosts)
-	if err != nil {
-		return err
-	}
-	order, err = a.client.FinalizeOrder(ctx, login, order, request)
-	if err != nil {
-		return fmt.Errorf("finalize order: %w", err)
-	}
-	chains, err := a.client.GetCertificateChain(ctx, login, order.Certificate)
-	if err != nil {
-		return fmt.Errorf("download certificate: %w", err)
-	}
-	issued, err := verify(chains[0].ChainPEM, keyText, a.def.S.ACME.Hosts, a.now())
-	if err != nil {
-		return err
-	}
-	issued.Target = targetOf(a.def)
-	a.Certificate, a.RenewAt = issued, issued.renewalTime(window{})
-	a.schedule(chains[0].RenewalInfo)
 	return nil
 }

@@ -31,6 +31,10 @@ func TestWithPebble(t *testing.T) {
 		"challenges": testChallenges, "https_only": testHTTPSOnly, "failures": testFailures, "throttle": testThrottle,
 		"lifecycle": testLifecycle, "changes": testChanges, "upload": testUpload, "pause": testPause, "clock": testClock,
 		"external account": testExternalAccount, "renewal information": testRenewalInformation,
+		"denied host": testDeniedHost, "shared account": testSharedAccount, "released account": testReleasedAccount,
+		"deactivated account": testDeactivatedAccount, "lost registration": testLostRegistration,
+		"profiles": testProfiles, "short-lived": testShortLived,
+		"slow order": testSlowOrder, "lost finalization": testLostFinalization, "obsolete order": testObsoleteOrder, "stuck order": testStuckOrder,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -185,10 +189,10 @@ func testLifecycle(t *testing.T) {
 	if s.active() == serial {
 		t.Error("a new definition has inherited the certificate")
 	}
-	s.wantRequests(acmetest.NewAccountPath, 2)
+	s.wantRequests(acmetest.NewAccountPath, 1)
 	s.spec = nil
 	s.apply()
-	testkit.Eventually(t, "the keys are removed", func() bool { return len(s.stored()) == 0 })
+	testkit.Eventually(t, "the certificate's key is removed", func() bool { return len(s.stored()) == 0 })
 }
 
 func testChanges(t *testing.T) {

@@ -72,7 +72,18 @@ func (s *state) isThrottled(d definition, now time.Time) bool {
 
 // wantsOrder reports whether a new certificate is needed, regardless of any wait.
 func (s *state) wantsOrder(d definition, now time.Time) bool {
-	return s.Requested || s.Certificate.Target != targetOf(d) || !now.Before(s.RenewAt) || s.retryOf(d).Attempts > 0
+	hasBegun := s.retryOf(d).Attempts > 0 || s.hasOrder(d)
+	return hasBegun || s.Requested || s.Certificate.Target != targetOf(d) || !now.Before(s.RenewAt)
+}
+
+// hasOrder reports whether an order with the definition's current settings is stored.
+func (s *state) hasOrder(d definition) bool {
+	return s.Order.URL != "" && s.Order.Settings == orderSettingsOf(d)
+}
+
+// hasObsoleteOrder reports whether the stored order has expired, or is for other settings.
+func (s *state) hasObsoleteOrder(d definition, now time.Time) bool {
+	return s.Order.Key != "" && (!s.hasOrder(d) || !now.Before(s.Order.Until))
 }
 
 // isOrderDue reports whether an attempt may start now.

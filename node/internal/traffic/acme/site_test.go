@@ -114,7 +114,7 @@ func (s *site) start() {
 	s.port, err = certificates.New(certificates.Config{Secrets: sealer, Log: log, Challenge: func(hello *tls.ClientHelloInfo) (*tls.Config, error) { return m.ChallengeConfig(hello) }})
 	check(s, err)
 	m = New(Config{
-		Node: "n1", Store: s.store, Cursors: s.store, Secrets: sealer, Keyring: s.ring, CacheFile: filepath.Join(s.dir, "acme.sealed"),
+		Node: odb.NewID(), Store: s.store, Cursors: s.store, Secrets: sealer, Keyring: s.ring, CacheFile: filepath.Join(s.dir, "acme.sealed"),
 		Port: s.port, Now: now, Log: log, Tick: testTick,
 	})
 	s.manager = m

@@ -26,6 +26,7 @@ type state struct {
 	Checked     time.Time   `json:"checked,omitzero"` // the last request for renewal information
 	CheckAt     time.Time   `json:"check_at,omitzero"`
 	Requested   bool        `json:"requested,omitempty"` // by an operator
+	Order       openOrder   `json:"order,omitzero"`
 	Progress    progress    `json:"progress,omitzero"`
 	Retry       retry       `json:"retry,omitzero"`
 	Throttle    throttle    `json:"throttle,omitzero"`
@@ -44,6 +45,15 @@ type certificate struct {
 	Key      string    `json:"key"`              // PEM
 	Target   string    `json:"target,omitempty"` // see targetOf; empty if it was uploaded
 	Obtained time.Time `json:"obtained,omitzero"`
+	Until    time.Time `json:"until"`
+}
+
+// openOrder is a validated order whose certificate has not been fetched.
+type openOrder struct {
+	URL      string    `json:"url"`
+	Key      string    `json:"key"`      // PEM, of the certificate
+	Settings string    `json:"settings"` // see orderSettingsOf
+	Since    time.Time `json:"since"`
 	Until    time.Time `json:"until"`
 }
 
@@ -69,10 +79,17 @@ type throttle struct {
 	Until  time.Time `json:"until"`
 }
 
-// targetOf identifies the certificate that a definition requests: its CA and its hosts.
+// targetOf identifies the certificate that a definition requests: its CA, its hosts and its profile, if it sets one.
 func targetOf(d definition) string {
-	return d.S.ACME.Directory + " " + strings.Join(slices.Sorted(slices.Values(d.S.ACME.Hosts)), " ")
+	target := d.S.ACME.Directory + " " + strings.Join(slices.Sorted(slices.Values(d.S.ACME.Hosts)), " ")
+	if d.S.ACME.Profile != "" {
+		target += " profile=" + d.S.ACME.Profile
+	}
+	return target
 }
+
+// orderSettingsOf identifies the settings to which an order is bound: the target and the account.
+func orderSettingsOf(d definition) string { return accountOf(d).id() + " " + targetOf(d) }
 
 // settingsOf returns a digest that changes with any ACME setting.
 func settingsOf(d definition) string {

@@ -54,6 +54,8 @@ func (m *Manager) describe(d definition) acmeapi.Renewal {
 		r.State, r.Problem, r.RetryAt = acmeapi.StateFailed, s.Retry.Problem, instant.Latest(attempts.Next, s.Throttle.Until)
 	case r.Problem != nil && !s.Requested:
 		r.State, r.RetryAt = acmeapi.StateFailed, attempts.Next
+	case s.hasOrder(d):
+		r.State, r.Step = acmeapi.StateOrdering, acmeapi.StepIssuing
 	case s.wantsOrder(d, now):
 		r.State = acmeapi.StatePending
 	default:
@@ -115,7 +117,7 @@ func (m *Manager) request(ctx context.Context, d definition) (acmeapi.Renewal, e
 		switch {
 		case odb.KindOf(err) != odb.Conflict:
 			return status, cmp.Or(err, throttled)
-		case status.State == acmeapi.StateOrdering:
+		case status.Node != "": // it is ordering
 			return status, nil
 		case time.Now().After(deadline) || !backoff.Sleep(ctx, m.cfg.Tick/10):
 			return status, err

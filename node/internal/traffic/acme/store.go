@@ -124,7 +124,7 @@ func (e *entry) record() smallstate.Record[state] {
 // save stores the state, and returns when the reachable nodes have activated it. The error is [errNotStored].
 func (e *entry) save(ctx context.Context) error {
 	if err := e.record().Save(ctx, e.m.cfg.Cursors, e.fence, e.state); err != nil {
-		return fmt.Errorf("%w: %w", errNotStored, err)
+		return notStored(err)
 	}
 	e.m.announce(ctx)
 	return nil
@@ -133,19 +133,11 @@ func (e *entry) save(ctx context.Context) error {
 // withEntry calls work while it holds and renews a definition's lease. The error is Conflict if another node
 // holds the lease, or if snap is outdated, so that no node acts on settings that were replaced.
 func (m *Manager) withEntry(ctx context.Context, snap *odb.Snapshot, id string, work func(context.Context, *entry) error) error {
-	lock := smallstate.Lock{Lease: smallstate.ACMELease.For(id), Store: m.cfg.Store, TTL: ticksPerLease * m.cfg.Tick, Node: m.cfg.Node}
+	lock := m.lock(id)
 	if held, err := lock.Lease.Read(ctx, m.cfg.Store); err == nil && held.Left > 0 { // cheaper than a rejected write
 		return odb.Errorf(odb.Conflict, "update certificate", "", "a node is contacting the CA; try again shortly")
 	}
-	return smallstate.WithLock(ctx, lock, func(fence odb.Lease) error {
-		ctx, cancel := context.WithCancel(ctx)
-		var renewing sync.WaitGroup
-		defer renewing.Wait()
-		defer cancel()
-		renewing.Go(func() {
-			m.renewLease(ctx, fence, lock.TTL)
-			cancel()
-		})
+	return m.withRenewedLock(ctx, lock, func(ctx context.Context, fence odb.Lease) error {
 		revision, err := m.cfg.Store.Revision(ctx)
 		if err != nil {
 			return err
@@ -158,6 +150,25 @@ func (m *Manager) withEntry(ctx context.Context, snap *odb.Snapshot, id string, 
 			return err
 		}
 		return work(ctx, e)
+	})
+}
+
+func (m *Manager) lock(key string) smallstate.Lock {
+	return smallstate.Lock{Lease: smallstate.ACMELease.For(key), Store: m.cfg.Store, TTL: ticksPerLease * m.cfg.Tick, Node: m.cfg.Node}
+}
+
+// withRenewedLock calls work while it holds and renews a lease. The context of work ends if the lease is lost.
+func (m *Manager) withRenewedLock(ctx context.Context, lock smallstate.Lock, work func(context.Context, odb.Lease) error) error {
+	return smallstate.WithLock(ctx, lock, func(fence odb.Lease) error {
+		ctx, cancel := context.WithCancel(ctx)
+		var renewing sync.WaitGroup
+		defer renewing.Wait()
+		defer cancel()
+		renewing.Go(func() {
+			m.renewLease(ctx, fence, lock.TTL)
+			cancel()
+		})
+		return work(ctx, fence)
 	})
 }
 
@@ -176,13 +187,16 @@ func (m *Manager) snapshot() *odb.Snapshot {
 	return m.snap
 }
 
-// remove deletes the account and the certificate of a definition that no longer needs them.
+// remove deletes the state of a definition that no longer needs it. The shared account remains.
 func (m *Manager) remove(ctx context.Context, id string) error {
 	snap := m.snapshot()
 	if !isOrphan(snap, id) {
 		return nil
 	}
 	return m.withEntry(ctx, snap, id, func(ctx context.Context, e *entry) error {
+		if err := m.retainAccount(ctx, e.Account); err != nil {
+			return err
+		}
 		defer m.announce(ctx)
 		return smallstate.ACMEState.Write(ctx, m.cfg.Cursors, e.fence, odb.CursorEntry{Key: id})
 	})

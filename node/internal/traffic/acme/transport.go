@@ -36,7 +36,8 @@ type transport struct {
 
 	status     int // of the last response
 	throttled  bool
-	retryAfter time.Duration
+	retryAfter time.Duration // of the last error response
+	pollAfter  time.Duration // Retry-After of the last response
 }
 
 func (m *Manager) newTransport(d definition) (*transport, error) {
@@ -93,8 +94,9 @@ func (t *transport) RoundTrip(r *http.Request) (*http.Response, error) {
 		t.onOffset(offset)
 		now = now.Add(offset)
 	}
+	t.pollAfter = parseRetryAfter(response.Header.Get("Retry-After"), now)
 	if t.status >= http.StatusBadRequest {
-		t.retryAfter = parseRetryAfter(response.Header.Get("Retry-After"), now)
+		t.retryAfter = t.pollAfter
 		t.throttled = t.status == http.StatusTooManyRequests || t.status == http.StatusServiceUnavailable && t.retryAfter > 0
 	}
 	response.Body = http.MaxBytesReader(nil, response.Body, maxResponse)

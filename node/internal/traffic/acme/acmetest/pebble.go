@@ -24,6 +24,8 @@ const (
 	DirectoryPath  = wfe.DirectoryPath
 	NewAccountPath = "/sign-me-up"
 	NewOrderPath   = "/order-plz"
+	OrderPath      = "/my-order/"       // followed by an ID
+	FinalizePath   = "/finalize-order/" // likewise
 )
 
 // Config configures a [CA].
@@ -31,6 +33,8 @@ type Config struct {
 	Lifetime          time.Duration     // of certificates
 	HTTPPort, TLSPort int               // to which it connects for challenges
 	EAB               map[string]string // keys by ID; if set, accounts need one
+	// Profiles are lifetimes by name, in addition to the profile default. Pebble gives an order without one any of them.
+	Profiles map[string]time.Duration
 }
 
 // Fault replaces the response to a request. It can call pebble for the regular one.
@@ -78,6 +82,9 @@ func (c *CA) Forget() {
 		}
 	}
 	profiles := map[string]ca.Profile{"default": {ValidityPeriod: uint64(c.cfg.Lifetime.Seconds())}}
+	for name, lifetime := range c.cfg.Profiles {
+		profiles[name] = ca.Profile{ValidityPeriod: uint64(lifetime.Seconds())}
+	}
 	issuer := ca.New(log, store, "", "ecdsa", 0, 1, profiles)
 	validator := va.New(log, c.cfg.HTTPPort, c.cfg.TLSPort, false, "", store)
 	front := wfe.New(log, store, validator, issuer, []string{"pebble.test"}, false, len(c.cfg.EAB) > 0, 0, 0)
