@@ -11,11 +11,12 @@ import (
 // toolCalls returns what runs the calls of MCP tools with an invoker.
 func (n *Node) toolCalls(invoker *service.Invoker) mcp.Config {
 	return mcp.Config{
-		Invoker:  invoker,
-		Services: n.registry,
-		Outcomes: n.outcomes,
-		Runs:     n.workflows,
-		Version:  n.opts.Version,
+		Invoker:   invoker,
+		Services:  n.registry,
+		Outcomes:  n.outcomes,
+		Runs:      n.workflows,
+		Version:   n.opts.Version,
+		Upgrading: func() bool { return n.level.Upgrading() },
 	}
 }
 

@@ -111,21 +111,27 @@ func TestMCPRejectsRequests(t *testing.T) {
 		status  int
 		text    string
 	}{
-		"wrong key":       {pay, []string{"Authorization", "Bearer wrong"}, 401, "unauthorized"},
-		"foreign origin":  {pay, []string{"Origin", "https://other.example"}, 403, "origin_not_allowed"},
-		"opaque origin":   {pay, []string{"Origin", "null"}, 403, "origin_not_allowed"},
-		"oversized":       {toolCall("orders_pay", refundOf(strings.Repeat("1", 3000), "a")), nil, 413, "2048 bytes"},
-		"unlisted tool":   {toolCall("orders_hidden", `{"request_id":"a"}`), nil, 200, `"error":{"code":-32602`},
-		"service name":    {toolCall("orders.pay", refundOf("1", "a")), nil, 200, `"error":{"code":-32602`},
-		"batch":           {"[" + pay + "]", nil, 400, "batches are not supported"},
-		"truncated":       {pay[:len(pay)-1], nil, 400, "-32700"},
-		"empty":           {"", nil, 400, "-32700"},
-		"deep":            {strings.Repeat("[", 1000), nil, 400, "nested too deeply"},
-		"list":            {toolCall("orders_pay", "[]"), nil, 400, "arguments must be an object"},
-		"notification":    {strings.Replace(pay, `"id":1,`, "", 1), nil, 400, ""},
-		"JSON-RPC 1":      {strings.Replace(pay, "2.0", "1.0", 1), nil, 400, ""},
-		"unknown version": {pay, []string{"Mcp-Protocol-Version", "1999-01-01"}, 400, ""},
-		"form":            {pay, []string{"Content-Type", "text/plain"}, 415, ""},
+		"wrong key":          {pay, []string{"Authorization", "Bearer wrong"}, 401, "unauthorized"},
+		"foreign origin":     {pay, []string{"Origin", "https://other.example"}, 403, "origin_not_allowed"},
+		"opaque origin":      {pay, []string{"Origin", "null"}, 403, "origin_not_allowed"},
+		"oversized":          {toolCall("orders_pay", refundOf(strings.Repeat("1", 3000), "a")), nil, 413, "2048 bytes"},
+		"unlisted tool":      {toolCall("orders_hidden", `{"request_id":"a"}`), nil, 200, `"error":{"code":-32602`},
+		"service name":       {toolCall("orders.pay", refundOf("1", "a")), nil, 200, `"error":{"code":-32602`},
+		"batch":              {"[" + pay + "]", []string{"Mcp-Protocol-Version", "2025-06-18"}, 400, "batches are not supported"},
+		"empty batch":        {"[]", nil, 400, "1 to 20 messages"},
+		"long batch":         {"[" + pay + strings.Repeat(",{}", 20) + "]", nil, 400, "1 to 20 messages"},
+		"cut batch":          {"[" + pay + ",", nil, 400, "-32700"},
+		"batched initialize": {"[" + pay + `,{"jsonrpc":"2.0","id":2,"method":"initialize"}]`, nil, 400, "must not be part of a batch"},
+		"batch, wrong key":   {"[" + pay + "]", []string{"Authorization", "Bearer wrong"}, 401, "unauthorized"},
+		"only event streams": {pay, []string{"Accept", "text/event-stream"}, 400, "Accept"},
+		"truncated":          {pay[:len(pay)-1], nil, 400, "-32700"},
+		"empty":              {"", nil, 400, "-32700"},
+		"deep":               {strings.Repeat("[", 1000), nil, 400, "nested too deeply"},
+		"list":               {toolCall("orders_pay", "[]"), nil, 400, "arguments must be an object"},
+		"notification":       {strings.Replace(pay, `"id":1,`, "", 1), nil, 400, ""},
+		"JSON-RPC 1":         {strings.Replace(pay, "2.0", "1.0", 1), nil, 400, ""},
+		"unknown version":    {pay, []string{"Mcp-Protocol-Version", "1999-01-01"}, 400, ""},
+		"form":               {pay, []string{"Content-Type", "text/plain"}, 415, ""},
 	} {
 		got := kittest.Must(a.rpc(c.body, c.headers...))(t)
 		if got.Status != c.status || !strings.Contains(got.Body, c.text) {
@@ -146,6 +152,10 @@ const ownRequestID = `import { service, t } from "@signalbox/sdk";
 export const own = service({ name: "own", input: t.object({ %s: t.string() }), handle: () => 1 });
 export const dotted = service({ name: "a.b", handle: () => 1 }), plain = service({ name: "a_b", handle: () => 2 });`
 
+func withScopes(list string) string {
+	return strings.Replace(toolChannel(orderTools, ""), "mcp: {", "mcp: {scopes: ["+list+"], ", 1)
+}
+
 func TestMCPPlanFailures(t *testing.T) {
 	t.Parallel()
 	a := newAgent(t)
@@ -158,6 +168,8 @@ func TestMCPPlanFailures(t *testing.T) {
 		toolChannel(orderTools, "service: own,"):                                     "list the service in mcp.tools",
 		strings.Replace(toolChannel(orderTools, ""), "security: [ada, bob],", "", 1): "the tool orders_pay is not read_only",
 		strings.Replace(toolChannel(orderTools, ""), "keep: all", "samples: 5", 1):   "cannot be rehearsed",
+		withScopes("'a b'"):                                                          "must be one scope",
+		strings.Replace(withScopes("a"), "security: [ada, bob],", "", 1):             "only to a channel with JWT security",
 		"{kind: channel, name: plain, spec: {path: /plain}}":                         "service",
 	} {
 		documents := []projectapi.Document{{Name: "agents.yaml", Text: definition}}

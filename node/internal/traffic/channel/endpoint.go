@@ -142,15 +142,16 @@ func newCORS(s *odb.ChannelSpec) *cors.Cors {
 	case http.MethodGet:
 		methods = append(methods, http.MethodHead)
 	}
-	headers := s.CORS.Headers
+	headers, exposed := s.CORS.Headers, s.CORS.Expose
 	if s.Body == odb.BodyMCP {
 		headers = slices.Concat(headers, mcpHeaders)
+		exposed = slices.Concat(exposed, []string{"WWW-Authenticate"}) // it names the scopes
 	}
 	return cors.New(cors.Options{
 		AllowedOrigins:   s.CORS.Origins,
 		AllowedMethods:   methods,
 		AllowedHeaders:   slices.Concat(headers, []string{"Accept", "Content-Type", "X-Requested-With", "X-Correlation-ID", "Traceparent", "Tracestate"}),
-		ExposedHeaders:   slices.Concat(s.CORS.Expose, []string{"X-Correlation-ID"}),
+		ExposedHeaders:   slices.Concat(exposed, []string{"X-Correlation-ID"}),
 		AllowCredentials: s.CORS.Credentials,
 		MaxAge:           int(s.CORS.MaxAge.Std() / time.Second),
 	})

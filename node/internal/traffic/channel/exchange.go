@@ -174,10 +174,9 @@ func (x *exchange) admit(ctx context.Context) *problem.Doc {
 		x.user = service.User{Security: id.Security, Name: id.Name, Claims: id.Claims}
 		x.call.User, x.securityType = &x.user, id.Type
 	}
-	if l := x.e.limiter; l != nil && (!x.usesUsernameToken() || x.e.spec.RateLimit.By != "user") {
-		key := l.key(x.user.Name, x.user.Security, clientOf(x.r.RemoteAddr))
-		if wait, ok := l.take(key, x.m.now()); !ok {
-			return &problem.Doc{Status: http.StatusTooManyRequests, Code: codeRate, Detail: "rate limit exceeded", RetryAfter: wait}
+	if !x.usesUsernameToken() || x.e.spec.RateLimit.By != "user" {
+		if p := x.checkRate(); p != nil {
+			return p
 		}
 	}
 	for _, name := range x.m.security.CredentialHeaders() {
@@ -186,6 +185,18 @@ func (x *exchange) admit(ctx context.Context) *problem.Doc {
 		}
 	}
 	return x.checkPaused()
+}
+
+// checkRate counts one message against the channel's rate limit.
+func (x *exchange) checkRate() *problem.Doc {
+	l := x.e.limiter
+	if l == nil {
+		return nil
+	}
+	if wait, ok := l.take(l.key(x.user.Name, x.user.Security, clientOf(x.r.RemoteAddr)), x.m.now()); !ok {
+		return &problem.Doc{Status: http.StatusTooManyRequests, Code: codeRate, Detail: "rate limit exceeded", RetryAfter: wait}
+	}
+	return nil
 }
 
 // unauthenticated turns a refusal of security into an answer.

@@ -29,14 +29,31 @@ func (x *exchange) serveMCP(ctx context.Context, pathSegments []string) {
 		x.fail(p)
 		return
 	}
-	blobs := x.call.Blobs
-	x.call.Blobs = nil // the invoker then converts the blob of a reply to bytes
-	response := x.e.mcp.Serve(ctx, &request)
-	x.call.Blobs = blobs
+	var response mcp.Response
+	if request.IsBatch() {
+		response = x.e.mcp.ServeBatch(&request, func(index int, message []byte) mcp.Response {
+			return x.serveBatched(ctx, request.Caller, index, message)
+		})
+	} else {
+		response = x.serveMessage(ctx, &request)
+	}
 	if response.ContentType != "" {
 		x.w.Header()["Content-Type"] = []string{response.ContentType}
 	}
 	x.send(ctx, response.Status, response.Body)
+	x.recordMCP(response)
+}
+
+// serveMessage responds to one JSON-RPC message.
+func (x *exchange) serveMessage(ctx context.Context, request *mcp.Request) mcp.Response {
+	blobs := x.call.Blobs
+	x.call.Blobs = nil // the invoker then converts the blob of a reply to bytes
+	defer func() { x.call.Blobs = blobs }()
+	return x.e.mcp.Serve(ctx, request)
+}
+
+// recordMCP sets how a message is logged and counted.
+func (x *exchange) recordMCP(response mcp.Response) {
 	if response.Outcome == 0 {
 		x.noted = nil // only tool calls and rejections are messages
 		return
@@ -57,7 +74,7 @@ func (x *exchange) admitMCP(ctx context.Context, pathSegments []string) (r mcp.R
 	}
 	if p := x.admit(ctx); p != nil {
 		if p.Status == http.StatusUnauthorized || p.Status == http.StatusForbidden {
-			x.announceMetadata()
+			x.completeChallenges()
 		}
 		return r, p
 	}
@@ -112,28 +129,46 @@ func (x *exchange) caller() (mcp.Caller, *problem.Doc) {
 	return caller, nil
 }
 
-// issuersOf returns the issuers of the tokens that an MCP channel accepts, and whether it accepts any tokens.
-func (r *routes) issuersOf(e *endpoint) (issuers []string, hasJWT bool) {
+// tokenRules tell an MCP client how to obtain a token.
+type tokenRules struct{ issuers, scopes []string }
+
+// tokenRulesOf returns the rules of an MCP channel, and whether it accepts any tokens.
+func (r *routes) tokenRulesOf(e *endpoint) (rules tokenRules, hasJWT bool) {
 	for _, name := range e.spec.Security {
-		if s, ok := odb.Find[*odb.SecuritySpec](r.snapshot, "security", name); ok && s.Type == "jwt" && s.Enabled {
-			hasJWT = true
-			if s.Issuer != "" && !slices.Contains(issuers, s.Issuer) {
-				issuers = append(issuers, s.Issuer)
+		s, ok := odb.Find[*odb.SecuritySpec](r.snapshot, "security", name)
+		if !ok || s.Type != "jwt" || !s.Enabled {
+			continue
+		}
+		hasJWT = true
+		if s.Issuer != "" && !slices.Contains(rules.issuers, s.Issuer) {
+			rules.issuers = append(rules.issuers, s.Issuer)
+		}
+		for _, scope := range []string{s.Claims["scope"], s.Claims["scp"]} {
+			if odb.IsScope(scope) && !slices.Contains(rules.scopes, scope) {
+				rules.scopes = append(rules.scopes, scope)
 			}
 		}
 	}
-	return issuers, hasJWT
+	if len(e.spec.MCP.Scopes) > 0 {
+		rules.scopes = e.spec.MCP.Scopes
+	}
+	return rules, hasJWT
 }
 
-// announceMetadata adds the URL of the metadata to each Bearer challenge.
-func (x *exchange) announceMetadata() {
-	if _, hasJWT := x.m.routes.Load().issuersOf(x.e); !hasJWT {
+// completeChallenges adds the URL of the metadata and the scopes to each Bearer challenge.
+func (x *exchange) completeChallenges() {
+	rules, hasJWT := x.m.routes.Load().tokenRulesOf(x.e)
+	if !hasJWT {
 		return
+	}
+	parameters := `, resource_metadata="` + publicURL(x.r, resourceMetadataPath+strings.TrimSuffix(x.r.URL.Path, "/")) + `"`
+	if len(rules.scopes) > 0 {
+		parameters += `, scope="` + strings.Join(rules.scopes, " ") + `"`
 	}
 	challenges := slices.Clone(x.w.Header()["Www-Authenticate"])
 	for i, challenge := range challenges {
 		if strings.HasPrefix(challenge, "Bearer ") {
-			challenges[i] += `, resource_metadata="` + publicURL(x.r, resourceMetadataPath+strings.TrimSuffix(x.r.URL.Path, "/")) + `"`
+			challenges[i] += parameters
 			x.w.Header()["Www-Authenticate"] = challenges
 		}
 	}
@@ -154,7 +189,7 @@ func (m *Manager) serveResourceMetadata(w http.ResponseWriter, r *http.Request, 
 	if e == nil || e.mcp == nil || len(e.allow) > 0 && !contains(e.allow, clientOf(r.RemoteAddr)) {
 		return false
 	}
-	issuers, hasJWT := routes.issuersOf(e)
+	rules, hasJWT := routes.tokenRulesOf(e)
 	if !hasJWT {
 		return false
 	}
@@ -165,8 +200,9 @@ func (m *Manager) serveResourceMetadata(w http.ResponseWriter, r *http.Request, 
 	_ = json.NewEncoder(w).Encode(struct { // a client that disconnected needs no response
 		Resource string   `json:"resource"`
 		Issuers  []string `json:"authorization_servers,omitempty"`
+		Scopes   []string `json:"scopes_supported,omitempty"`
 		Methods  []string `json:"bearer_methods_supported"`
-	}{publicURL(r, path), issuers, []string{"header"}})
+	}{publicURL(r, path), rules.issuers, rules.scopes, []string{"header"}})
 	return true
 }
 

@@ -21,7 +21,7 @@ func (t *Tool) checkArguments(arguments []byte) string {
 	}
 	var lines []string
 	for _, v := range t.input.Violations(arguments) {
-		lines = append(lines, strings.TrimPrefix(strings.TrimPrefix(v.Pointer(), "/")+": "+v.Message, ": "))
+		lines = append(lines, t.aliases.describeFault(v.Pointer(), v.Message))
 	}
 	return textlimit.Bytes(strings.Join(lines, "; "), maxErrorText)
 }

@@ -63,6 +63,10 @@ func (s *Server) call(ctx context.Context, r *Request, t *Tool, arguments []byte
 	case t.Service == "":
 		return s.readRun(ctx, r.Caller, arguments)
 	}
+	arguments, err := t.aliases.restore(arguments)
+	if err != nil {
+		return rejection(http.StatusBadRequest, service.CodeInvalid, "%v", err)
+	}
 	input, requestID, err := t.split(arguments)
 	c.Input = input
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"io"
 	"net/http"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -81,11 +82,29 @@ func (s *Server) newCatalog() *catalog {
 			t.output, _ = service.NewValidator(t.OutputSchema) // the deployment has checked the schema
 		}
 		if t.api != nil {
-			t.input, _ = service.NewValidator(t.InputSchema) // the compiler has generated it
+			t.input, _ = service.NewValidator(t.ownSchema) // the compiler has generated it
 		}
 	}
-	c.handler = sync.OnceValue(func() http.Handler { return newHandler(tools, s.cfg.Version) })
+	current := sync.OnceValue(func() http.Handler { return newHandler(tools, s.cfg.Version) })
+	former := sync.OnceValue(func() http.Handler { return newHandler(withoutAliases(tools), s.cfg.Version) })
+	c.handler = func() http.Handler {
+		if s.cfg.Upgrading != nil && s.cfg.Upgrading() {
+			return former()
+		}
+		return current()
+	}
 	return c
+}
+
+// withoutAliases returns the tools as the previous release lists them. It would pass an alias to the service.
+func withoutAliases(tools []Tool) []Tool {
+	tools = slices.Clone(tools)
+	for i, t := range tools {
+		if len(t.aliases) > 0 {
+			tools[i].InputSchema = t.ownSchema
+		}
+	}
+	return tools
 }
 
 type acceptedKey struct{}
@@ -128,6 +147,9 @@ func (c *catalog) exchange(ctx context.Context, r *Request) (_ Response, accepte
 	defer cancel()
 	request := r.HTTP.Clone(ctx)
 	request.Body = io.NopCloser(bytes.NewReader(r.Body))
+	if acceptsJSON(request.Header) {
+		request.Header.Set("Accept", jsonType+", text/event-stream") // the SDK requires both
+	}
 	w := &recorder{header: http.Header{}}
 	c.handler().ServeHTTP(w, request)
 

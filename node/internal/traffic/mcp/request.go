@@ -69,8 +69,7 @@ func (m *message) isOrdinary(h http.Header) bool {
 	if !isPlain || h["Last-Event-Id"] != nil || len(h[versionHeader]) > 1 {
 		return false
 	}
-	accept := h.Get("Accept")
-	if !is(h, "Content-Type", "application/json") || !strings.Contains(accept, "application/json") || !strings.Contains(accept, "text/event-stream") {
+	if !is(h, "Content-Type", jsonType) || !acceptsJSON(h) {
 		return false
 	}
 	var version, capabilities, client json.RawMessage
@@ -91,6 +90,20 @@ func (m *message) isOrdinary(h http.Header) bool {
 	}
 	hasMeta := string(version) == `"`+metaVersion+`"` && isObject(capabilities) && (client == nil || isObject(client))
 	return hasMeta && is(h, versionHeader, metaVersion) && is(h, "Mcp-Method", methodCall) && is(h, "Mcp-Name", m.tool)
+}
+
+// acceptsJSON reports whether the client can read the responses, which are never an event stream.
+func acceptsJSON(h http.Header) bool {
+	for _, header := range h["Accept"] {
+		for mediaRange := range strings.SplitSeq(header, ",") {
+			name, _, _ := strings.Cut(mediaRange, ";")
+			switch strings.ToLower(strings.TrimSpace(name)) {
+			case jsonType, "application/*", "*/*":
+				return true
+			}
+		}
+	}
+	return len(h["Accept"]) == 0
 }
 
 func is(h http.Header, name, value string) bool { return len(h[name]) == 1 && h[name][0] == value }

@@ -135,7 +135,7 @@ func describeFaults(t *Tool, faults odb.Faults) string {
 		if t.wrapsInput {
 			pointer = "/" + inputName + pointer
 		}
-		lines = append(lines, strings.TrimPrefix(strings.TrimPrefix(pointer, "/")+": "+f.Message, ": "))
+		lines = append(lines, t.aliases.describeFault(pointer, f.Message))
 	}
 	return textlimit.Bytes(strings.Join(lines, "; "), maxErrorText)
 }

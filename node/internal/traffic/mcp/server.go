@@ -15,13 +15,15 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Config holds the dependencies of all servers. Only Version is optional.
+// Config holds the dependencies of all servers. Version and Upgrading are optional.
 type Config struct {
 	Invoker  Invoker
 	Services Services
 	Outcomes Outcomes
 	Runs     Runs
 	Version  string // of the node
+	// Upgrading reports whether a member has the previous release, which does not know the aliases of arguments.
+	Upgrading func() bool
 }
 
 // Server serves one version of a channel. It has no sessions, and is safe for concurrent use.
@@ -78,16 +80,13 @@ const (
 
 // Serve responds to one JSON-RPC message.
 func (s *Server) Serve(ctx context.Context, r *Request) Response {
-	if ordered.CheckDepth(r.Body, maxDepth) != nil {
-		return protocolError(nil, rpcInvalidRequest, "the message is nested too deeply")
-	}
-	if !utf8.Valid(r.Body) {
-		return protocolError(nil, rpcParse, "the message is not valid UTF-8; configure the client to send UTF-8")
+	if rejected, ok := checkEncoding(r.Body); !ok {
+		return rejected
 	}
 	m, ok := parseMessage(r.Body)
 	switch {
-	case !ok && ordered.Elements(r.Body, func(json.RawMessage) {}):
-		return protocolError(nil, rpcInvalidRequest, "batches are not supported; send each message in a request of its own")
+	case !ok && json.Valid(r.Body):
+		return protocolError(nil, rpcInvalidRequest, "a JSON-RPC message must be an object")
 	case !ok:
 		return protocolError(nil, rpcParse, "the body is not a JSON-RPC message")
 	case m.method == methodCall:
@@ -95,6 +94,17 @@ func (s *Server) Serve(ctx context.Context, r *Request) Response {
 	}
 	response, _ := s.current().exchange(ctx, r)
 	return response
+}
+
+// checkEncoding rejects a body that is not safe to parse.
+func checkEncoding(body []byte) (rejected Response, ok bool) {
+	if ordered.CheckDepth(body, maxDepth) != nil {
+		return protocolError(nil, rpcInvalidRequest, "the message is nested too deeply"), false
+	}
+	if !utf8.Valid(body) {
+		return protocolError(nil, rpcParse, "the message is not valid UTF-8; configure the client to send UTF-8"), false
+	}
+	return Response{}, true
 }
 
 func (s *Server) serveCall(ctx context.Context, r *Request, m *message) Response {
@@ -144,7 +154,7 @@ func protocolError(id []byte, code int, text string) Response {
 	if id == nil {
 		id = []byte("null")
 	}
-	body := fmt.Appendf(nil, `{"jsonrpc":"2.0","id":%s,"error":{"code":%d,"message":%q}}`, id, code, text)
+	body := fmt.Appendf(nil, `{"jsonrpc":"2.0","id":%s,"error":{"code":%d,"message":%s}}`, id, code, ordered.AppendText(nil, text))
 	return Response{Status: http.StatusBadRequest, ContentType: jsonType, Body: body, Outcome: http.StatusBadRequest, Fault: invalidMessage(text)}
 }
 

@@ -28,6 +28,7 @@ func FuzzServe(f *testing.F) {
 		call + `}}`, call + `,"arguments":{"a":[1,"\u00e9"]}}}`, call + `,"arguments":null}}`, call + `,"arguments":7}}`,
 		call + `,"_meta":{"progressToken":1}}}`, call + meta + `}}}`, call + `,"task":{}}}`, call + `},"id":"a"}`, call + `},"id":null}`,
 		`{"jsonrpc":"2.0","id":1,"method":"tools/list"}`, `{"jsonrpc":"2.0","method":"notifications/initialized"}`, `[]`, `{`, ``,
+		`[` + call + `}},7,[],{},{"jsonrpc":"2.0","id":"\u0001","method":"\u0001"}]`,
 	} {
 		f.Add(body, false)
 		f.Add(body, true)
@@ -44,6 +45,11 @@ func FuzzServe(f *testing.F) {
 			r.HTTP.Header[versionHeader], r.HTTP.Header["Mcp-Method"], r.HTTP.Header["Mcp-Name"] = []string{metaVersion}, []string{methodCall}, []string{"echo"}
 		}
 		got := s.Serve(t.Context(), r)
+		if r.IsBatch() {
+			got = s.ServeBatch(r, func(_ int, message []byte) Response {
+				return s.Serve(t.Context(), &Request{HTTP: r.HTTP, Body: message, Call: &service.Call{Deadline: r.Call.Deadline}})
+			})
+		}
 		if got.ContentType == jsonType && len(got.Body) > 0 && !json.Valid(got.Body) {
 			t.Errorf("the response is not JSON: %s", got.Body)
 		}

@@ -30,13 +30,16 @@ type Tool struct {
 	Service  string `json:"-"` // empty for the generated tool
 	Workflow bool   `json:"-"` // a call starts a run
 
+	ownSchema json.RawMessage // InputSchema before it was adapted to clients
+	aliases   aliases
+
 	wrapsInput  bool // the service's input is the argument "input"
 	wrapsOutput bool // its output is the member "result"
 
 	validatesInput bool // the service can reject its input after it has begun
 
 	output *service.Validator // of OutputSchema; only a server sets it
-	input  *service.Validator // of InputSchema, for a service with an API; likewise
+	input  *service.Validator // of ownSchema, for a service with an API; likewise
 	api    *service.API
 }
 
@@ -88,7 +91,10 @@ func describe(listed odb.MCPTool, spec service.Spec) (Tool, error) {
 		spec.Input, spec.Output = t.api.Arguments, t.api.Result
 	}
 	var err error
-	if t.InputSchema, t.wrapsInput, err = argumentsSchema(spec.Input, !listed.ReadOnly); err != nil {
+	if t.ownSchema, t.wrapsInput, err = argumentsSchema(spec.Input, !listed.ReadOnly); err != nil {
+		return t, err
+	}
+	if t.InputSchema, t.aliases, err = adaptSchema(t.ownSchema); err != nil {
 		return t, err
 	}
 	if t.Workflow {
