@@ -62,7 +62,7 @@ export const causes = {
   'cause.login_failed': 'Der Server wurde erreicht, aber die Anmeldung ist fehlgeschlagen. Prüfen Sie die Anmeldeeinstellungen und den Port.',
   'cause.login_rejected': '{connection} lehnt die Anmeldung ab. Prüfen Sie die Zugangsdaten und testen Sie dann die Verbindung.',
   'cause.lookup_empty': 'Die Suche {field} findet nichts zu {value}. Korrigieren Sie den Wert oder ergänzen Sie den fehlenden Eintrag.',
-  'cause.mail_account': 'Der Mailserver nimmt von diesem Konto keine E-Mails an. Prüfen Sie die Anmeldung und ob das Konto gesperrt ist oder nicht weiterleiten darf. Wartende Nachrichten laufen automatisch weiter.',
+  'cause.mail_account': 'Der Mailserver nimmt von diesem Konto keine E-Mails an. Prüfen Sie die Anmeldung und ob das Konto oder die IP-Adresse des Knotens gesperrt ist oder nicht weiterleiten darf. Wartende Nachrichten laufen automatisch weiter.',
   'cause.mail_may_repeat': 'Die E-Mail wurde zurückgehalten, weil sie die bereits bestätigte mit anderem Inhalt sein kann. Ist es dieselbe, halten Sie fest, dass sie angekommen ist. Andernfalls halten Sie fest, dass sie fehlt; dann wird sie gesendet.',
   'cause.mail_not_awaited': 'Keine fehlgeschlagene Nachricht und kein abgelehnter Datensatz enthält diese E-Mail oder HL7-Nachricht. Ein noch aktiver Lauf sendet sie. Andernfalls senden Sie sie selbst erneut.',
   'cause.mail_quota': 'Das Postfach hat sein Sendelimit erreicht. Nachrichten warten und laufen automatisch weiter, sobald der Server wieder E-Mails annimmt. Tritt das öfter auf, begrenzen Sie die Rate der Verbindung oder lassen Sie das Limit erhöhen.',

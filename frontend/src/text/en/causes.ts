@@ -61,7 +61,7 @@ export const causes = {
   'cause.login_failed': 'The server was reached, but the login failed. Check the login settings and the port.',
   'cause.login_rejected': '{connection} rejects the login. Check its credentials, then test the connection.',
   'cause.lookup_empty': 'The lookup {field} has no match for {value}. Correct the value, or add the missing entry.',
-  'cause.mail_account': 'The mail server accepts no mail from this account. Check the login, and whether the account is blocked or may not relay. Waiting messages continue automatically.',
+  'cause.mail_account': 'The mail server accepts no mail from this account. Check the login, and whether the account or the node’s IP address is blocked or may not relay. Waiting messages continue automatically.',
   'cause.mail_may_repeat': 'The mail was held back, because it may be the settled one with other content. If it is the same mail, record that it has arrived. Otherwise, record that it has not, and it is sent.',
   'cause.mail_not_awaited': 'No failed message or rejected record has this mail or HL7 message. A run that is still in progress sends it. Otherwise, send it again yourself.',
   'cause.mail_quota': 'The mailbox has reached its sending limit. Messages wait, and continue automatically when the server accepts mail again. If this recurs, set a rate limit on the connection or ask the provider for a higher limit.',

@@ -41,17 +41,25 @@ func pattern(expression string) func() *regexp.Regexp {
 // These match the text of a reply, which starts with its enhanced status code (RFC 3463) if it has one.
 var (
 	enhancedCode = pattern(`^[45]\.\d+\.\d+\b`)
-	aboutMailbox = pattern(`^[45]\.(1\.(1|2|3|6|10)|2\.[1-4])\b`)
+	aboutMailbox = pattern(`^[45]\.(1\.(1|2|3|6|10)|2\.([1-4]|12[12]))\b`)
 	aboutCount   = pattern(`^[45]\.5\.3\b|too many recipients`)
 	aboutRelay   = pattern(`relay(ing)? (access )?(denied|not (permitted|allowed))|unable to relay`)
 
+	// Google and Microsoft report these limits of the sender with the codes of a mailbox.
+	aboutRelayQuota = pattern(`SMTP relay (sending )?limit|submission ?quota ?exceeded`)
+
 	aboutSessions = pattern(`concurrent connections|too many (\w+ ){0,2}(connections|sessions)|thread limit`)
-	aboutQuota    = pattern(`^5\.(4\.5|1\.90|7\.23[23])\b|QuotaExceededException|throttl|too many (messages|e?-?mails)|` +
+	aboutQuota    = pattern(`^5\.(4\.5|1\.90|7\.(23[236]|508))\b|^4\.7\.([56]\d\d|8[5-9]\d)\b|` +
+		`QuotaExceededException|throttl|too many (messages|e?-?mails)|` +
 		`(sending|send|submission|relay|daily|hourly|message|mail) (rate|quota)|(sending|relay|daily|hourly|rate)[ -]limit|` +
 		`policy rejection\W+quota|(sender|outgoing|outbound) quota`)
-	aboutSender  = pattern(`^5\.(1\.[78]|7\.60)\b|SendAsDenied|sender (address )?(is )?(rejected|denied|not allowed|verify failed)`)
-	aboutAccount = pattern(`^5\.7\.(57|70[58]|750)\b|OutboundSpam|client host rejected|authentication (is )?required`)
-	aboutBlock   = pattern(`(account|mailbox) (is |has been )?(disabled|suspended|blocked|locked)`)
+	aboutSender = pattern(`^5\.(1\.[78]|7\.(2[3467]|60|509|515|800))\b|SendAsDenied|` +
+		`sender (address )?(is )?(rejected|denied|not allowed|verify failed)`)
+	aboutAccount = pattern(`^5\.7\.(57|64|50[1-3]|70[58]|750)\b|OutboundSpam|authentication (is )?required|` +
+		`invalid credentials for relay|suspended due to abuse|mail sending denied`)
+	aboutHost = pattern(`^5\.7\.(2[58]|506|511|60[6-9]|6[1-4]\d)\b|banned sending IP|client host (rejected|\S+ blocked using)|` +
+		`reputation of the sending IP|not authorized to send e?mail directly`)
+	aboutBlock = pattern(`(account|mailbox) (is |has been )?(disabled|suspended|blocked|locked)`)
 )
 
 // refusal is a reply after which its transaction has certainly sent nothing.
@@ -81,15 +89,22 @@ func refused(at stage, of string, err error) error {
 	return r
 }
 
-// says matches the reply without the addresses that it quotes, which can contain any word.
+// says matches the reply without the addresses that it quotes, which can contain any word, and without the status
+// code that each further line repeats.
 func (r *refusal) says(about func() *regexp.Regexp) bool {
-	words := slices.DeleteFunc(strings.Fields(r.text), func(word string) bool { return strings.Contains(word, "@") })
-	return about().MatchString(strings.Join(words, " "))
+	status := enhancedCode().FindString(r.text)
+	words := slices.DeleteFunc(strings.Fields(r.text[len(status):]), func(word string) bool {
+		return word == status || strings.Contains(word, "@")
+	})
+	return about().MatchString(strings.TrimSpace(status + " " + strings.Join(words, " ")))
 }
 
-// accountCause returns "" for a reply about a recipient, the content or the server's own state.
+// accountCause returns the cause of a reply that any other mail would get too. It returns "" for one about a recipient,
+// the content or the server's own state.
 func (r *refusal) accountCause() string {
 	switch {
+	case r.says(aboutRelayQuota):
+		return base.CauseMailQuota
 	case r.stage == atRecipient && r.says(aboutMailbox):
 		return ""
 	case r.code == codeSessionLimit, r.says(aboutSessions):
@@ -100,7 +115,7 @@ func (r *refusal) accountCause() string {
 		return ""
 	case r.says(aboutSender):
 		return base.CauseMailSender
-	case slices.Contains(loginCodes, r.code), r.says(aboutAccount), r.stage != atRecipient && r.says(aboutBlock):
+	case slices.Contains(loginCodes, r.code), r.says(aboutAccount), r.says(aboutHost), r.stage != atRecipient && r.says(aboutBlock):
 		return base.CauseMailAccount
 	case r.stage != atSender, r.code == codeTooLarge:
 		return ""
