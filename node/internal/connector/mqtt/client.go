@@ -19,6 +19,8 @@ type client interface {
 	publish(ctx context.Context, m *message) error
 	// sessionLimit returns the session expiry that the broker has set instead of the requested one.
 	sessionLimit() (expiry time.Duration, set bool)
+	// keepAlive returns the interval of pings, which the broker can shorten.
+	keepAlive(requested time.Duration) time.Duration
 	disconnect()
 }
 

@@ -57,7 +57,11 @@ func connect3(ctx context.Context, w *wire, o options) (client, bool, error) {
 		packets.ErrRefusedBadUsernameOrPassword: badCredentials, packets.ErrRefusedNotAuthorised: notAuthorized,
 	}[ack.ReturnCode()]
 	if rejected {
-		return nil, false, &rejection{text: "the broker rejected the connection: " + reason(code, ""), code: code}
+		text := "the broker rejected the connection: " + reason(code, "")
+		if ack.ReturnCode() == packets.ErrRefusedIDRejected { // MQTT 3.1.1 has no code for it, so Mosquitto uses this one
+			text += ", and whether mqtt.keep_alive exceeds the broker's limit"
+		}
+		return nil, false, &rejection{text: text, code: code}
 	}
 	if err := c.wait(ctx, token); err != nil {
 		return nil, false, err
@@ -103,5 +107,7 @@ func (c *client3) publish(ctx context.Context, m *message) error {
 }
 
 func (*client3) sessionLimit() (time.Duration, bool) { return 0, false }
+
+func (*client3) keepAlive(requested time.Duration) time.Duration { return requested }
 
 func (c *client3) disconnect() { c.paho.Disconnect(uint(closeTime.Milliseconds())) }

@@ -19,6 +19,7 @@ type client5 struct {
 	state     *state.State
 	maxPacket int     // that the broker accepts; 0 if it states no limit
 	expiry    *uint32 // of the session in seconds, if the broker states one
+	pingEvery *uint16 // the broker's Server Keep Alive in seconds, if it states one
 }
 
 // lateAcks suppresses the library's automatic acknowledgements. Its manual mode is not used,
@@ -58,7 +59,7 @@ func connect5(ctx context.Context, w *wire, o options) (client, bool, error) {
 	if limit := ack.Properties.MaximumPacketSize; limit != nil {
 		c.maxPacket = int(*limit)
 	}
-	c.expiry = ack.Properties.SessionExpiryInterval
+	c.expiry, c.pingEvery = ack.Properties.SessionExpiryInterval, ack.Properties.ServerKeepAlive
 	// Otherwise, calls would wait for a reconnect until their timeout.
 	context.AfterFunc(w.alive, func() { _ = c.state.Close() }) //nolint:contextcheck // it outlives the login
 	return c, ack.SessionPresent, nil
@@ -154,6 +155,14 @@ func (c *client5) sessionLimit() (time.Duration, bool) {
 		return 0, false
 	}
 	return time.Duration(*c.expiry) * time.Second, true
+}
+
+// keepAlive obeys Server Keep Alive (MQTT-3.2.2-21). More frequent pings are allowed, and detect a lost broker sooner.
+func (c *client5) keepAlive(requested time.Duration) time.Duration {
+	if c.pingEvery == nil || *c.pingEvery == 0 {
+		return requested
+	}
+	return min(requested, time.Duration(*c.pingEvery)*time.Second)
 }
 
 func (c *client5) disconnect() {

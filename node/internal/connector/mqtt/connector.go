@@ -167,7 +167,7 @@ func (l *link) authenticate(ctx context.Context, w *wire, o options) (*session, 
 	}
 	s := &session{wire: w}
 	if s.client, s.resumed, err = connect(ctx, w, o); err == nil {
-		go w.keepAlive(o.keepAlive)
+		go w.keepAlive(s.keepAlive(o.keepAlive))
 		return s, nil
 	}
 	w.fail(err)
