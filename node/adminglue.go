@@ -34,6 +34,7 @@ func (n *Node) openAdmin(context.Context) error {
 		Away:        n.odbAway,
 		ODBState:    n.cluster.ODBState,
 		Authorities: n.authority.Trusted,
+		OnWrite:     n.health.NoteChange,
 		Registerer:  n.metrics,
 		LogPlace:    n.opts.LogPlace,
 	})

@@ -15,7 +15,9 @@ import (
 	"signalbox.internal/node/internal/traffic/mcp"
 	"signalbox.internal/node/internal/traffic/samples"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/scheduler"
 )
 
 // openMessages builds the message log and the manager of failed messages.
@@ -35,6 +37,7 @@ func (n *Node) openMessages(context.Context) error {
 		Log:         n.log,
 		Members:     func() []odb.Member { return n.roster.History() },
 		RestoredAt:  restoredAt,
+		Backlogs:    func(ctx context.Context) ([]topicapi.Subscription, error) { return n.topics.Subscriptions(ctx) },
 	})
 	n.failures = failures.New(failures.Config{
 		Messages:      n.messages,
@@ -47,6 +50,7 @@ func (n *Node) openMessages(context.Context) error {
 		CheckOriginal: n.outcomes.CheckOriginal,
 		LastWrite:     n.ledger.LastWrite,
 		RestoredAt:    restoredAt,
+		RepairRun:     func(ctx context.Context, r scheduler.Repair) bool { return n.schedule.Repair(ctx, r) },
 		Sender: &failures.Sender{
 			Tracer:      n.tracer,
 			Invoker:     mcp.Resender(n.toolCalls(n.invoker)),

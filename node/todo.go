@@ -53,5 +53,7 @@ func (n *Node) todoHandlers(env *endpoint.Env, workflows workflowadmin.Handlers)
 		Backups:         n.backups.List,
 		Settings:        n.adoption.Undecided,
 		JoinRequests:    n.store.ListJoinRequests,
+
+		SettledWithoutResult: n.outcomes.SettledWithoutResult,
 	}}
 }

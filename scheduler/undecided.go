@@ -15,15 +15,17 @@ type Decision struct {
 	By      string `json:"by"`
 }
 
-// pendingDecision is a decision with the channel for its result, which has room for it.
-type pendingDecision struct {
-	Decision
-	stored chan<- bool
-}
+// pendingDecision changes a finished run, and reports the result to the caller that waits.
+type pendingDecision func()
 
 // Decide queues another attempt of a run, or dismisses it, and waits until that is in the run table. It reports
 // false if this node is not the leader, the attempt is not undecided, or the write was not confirmed.
 func (s *Scheduler) Decide(ctx context.Context, d Decision) bool {
+	return s.changeFinishedRun(ctx, func(l *leader, stored chan<- bool) { l.applyDecision(d, stored) })
+}
+
+// changeFinishedRun has the leader call change while no write is in flight, and returns the one result that it sends.
+func (s *Scheduler) changeFinishedRun(ctx context.Context, change func(l *leader, stored chan<- bool)) bool {
 	s.mu.Lock()
 	l := s.active
 	s.mu.Unlock()
@@ -31,7 +33,7 @@ func (s *Scheduler) Decide(ctx context.Context, d Decision) bool {
 		return false
 	}
 	stored := make(chan bool, 1)
-	l.post(func() { l.decisions = append(l.decisions, pendingDecision{d, stored}) })
+	l.post(func() { l.decisions = append(l.decisions, func() { change(l, stored) }) })
 	select {
 	case ok := <-stored:
 		return ok
@@ -47,16 +49,16 @@ func (l *leader) applyDecisions() {
 	if l.writing {
 		return
 	}
-	for _, d := range l.decisions {
-		l.applyDecision(d)
+	for _, apply := range l.decisions {
+		apply()
 	}
 	l.decisions = nil
 }
 
-func (l *leader) applyDecision(d pendingDecision) {
+func (l *leader) applyDecision(d Decision, stored chan<- bool) {
 	row, err := l.cfg.Store.RunByID(l.ctx, d.Run)
 	if err != nil || l.buffer.byID[d.Run] != nil || !row.Undecided() || row.Attempt != d.Attempt {
-		d.stored <- false
+		stored <- false
 		return
 	}
 	r := &run{Run: row, stored: true, job: l.jobOf(row)}
@@ -69,5 +71,5 @@ func (l *leader) applyDecision(d pendingDecision) {
 		r.State = odb.RunDismissed
 		r.Reason = d.By + " dismissed it; " + row.Reason
 	}
-	l.save(r, func() { d.stored <- true })
+	l.save(r, func() { stored <- true })
 }

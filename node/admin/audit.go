@@ -36,6 +36,9 @@ func (a *API) record(c *endpoint.Call, err error) {
 	refusals := []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests}
 	turnedAway := p != nil && p.Service == "" && slices.Contains(refusals, status)
 	write := c.Route.Method != http.MethodGet && c.Route.Audit != wire.AuditDenied && !c.Notes.Quiet
+	if write && !turnedAway && a.cfg.OnWrite != nil {
+		a.cfg.OnWrite()
+	}
 	firstLook := (c.Route.Audit == wire.AuditReads || c.Notes.Looked || c.Notes.Searched) && p == nil && a.auditReaders.first(c, a.env.Now())
 	if !turnedAway && !write && !firstLook {
 		return

@@ -25,6 +25,9 @@ type Config struct {
 	// Every response lists them. It may be nil.
 	Authorities func() []string
 
+	// OnWrite is called after each operation that may have changed something, before its response. It may be nil.
+	OnWrite func()
+
 	Registerer prometheus.Registerer // for the API's counters; may be nil
 	LogPlace   string                // where administrators find the log, such as "in the terminal"; may be empty
 }

@@ -92,6 +92,7 @@ type Details struct {
 	Call        any    // the root *service.Call, from which a sink copies what a resend needs; may be nil
 
 	Correction *Correction // set if an operator edited the input of this resend
+	Targets    []Target    // see [Exchange.SetTargets]
 
 	Status  int // of the answer
 	Fault   Fault

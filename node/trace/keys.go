@@ -13,6 +13,9 @@ const (
 	MaxKeysBytes     = 64 << 10 // all names and values together
 )
 
+// ControlIDKey names the key that holds the control ID of a failed HL7 message.
+const ControlIDKey = "control_id"
+
 // Key is a business key: a named value, such as an order number, by which users find a message.
 type Key struct {
 	Name  string `json:"name"`

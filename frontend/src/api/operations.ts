@@ -447,7 +447,7 @@ export const decideUnconfirmedKeys = /* @__PURE__ */ operation<{
   body: IntegrationKeysDecision
 }, IntegrationDecidedKeys>('POST', '/integrations/{name}/unconfirmed-keys')
 
-/** Decline a record that waits at a check in the name of the caller's account. It becomes a rejected record. */
+/** Decline a record that waits at a check in the name of the caller's account. It is not delivered, and needs no further action. */
 export const declineRecord = /* @__PURE__ */ operation<{
   name: string
   body: IntegrationRecordDecision

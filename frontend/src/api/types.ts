@@ -2233,6 +2233,29 @@ export interface MailboxConnection {
   test: ConnectionTest;
 }
 
+/** Delivery is what one target of an integration did with a record. */
+export interface Delivery {
+  integration: string;
+  target: string;
+  /** delivered, waiting, approval (it waits for one), rejected, undelivered, unknown, skipped, discarded or declined; outside a search by key, also queued (its queue has reported no failure) */
+  state: string;
+  /** the service that delivers the target's queue */
+  queue?: string;
+  at?: string;
+  /** ID of the message that determines the state */
+  message?: string;
+  /** correlation ID of that message */
+  cid?: string;
+  /** that message awaits a resend or discard */
+  unresolved?: boolean;
+  code?: string;
+  error?: string;
+  /** a code for the error, if a connection has caused it */
+  diagnosis?: Cause;
+  /** the parts of the error, if the record was rejected */
+  rejection?: Rejection;
+}
+
 /** FailureGroup is the unresolved messages that share a cause: the service, the error code, the source line, and the error without its variable parts. */
 export interface FailureGroup {
   /** ID of the group; the filter cause selects its messages */
@@ -2245,6 +2268,8 @@ export interface FailureGroup {
   last: string;
   /** the newest attempt, which has the group's service, code and source line */
   sample: Message;
+  /** up to 20 business keys of its newest messages; an HL7 message has its control_id */
+  keys?: BusinessKey[];
   /** the service that contains the source line: the sample's service, or one that it called */
   source_service?: string;
   /** hash of that service's package when the sample failed */
@@ -2292,6 +2317,8 @@ export interface SearchScope {
   failed_files?: string[];
   /** in a search by key: channels with file.bad_records=reject, whose rejected records are only in their reports */
   rejecting?: string[];
+  /** in a search by key without a result: the stored values that differ only in letter case */
+  similar?: string[];
 }
 
 /** Timeline lists what happened to the messages with one business key, on all nodes that responded. */
@@ -2305,11 +2332,13 @@ export interface Timeline {
   more?: boolean;
   coverage: Coverage;
   scope: SearchScope;
+  /** what each target did with the key: its unresolved failure, or else its latest result */
+  deliveries?: Delivery[];
 }
 
 /** Resolution says why a failed message needs no further action. */
 export interface Resolution {
-  /** resent, retried (its source delivered it again), discarded, or purged (deleted with its backlog) */
+  /** resent, retried (its source delivered it again), discarded, purged (deleted with its backlog), declined (its approval), or superseded (later input has written its keys) */
   how: string;
   at?: string;
   /** the account that resent, discarded or purged it */
@@ -2425,6 +2454,10 @@ export interface Message {
   batch?: boolean;
   /** if the entry stands for records of an integration: written, skipped, rejected or unprocessed */
   records?: string;
+  /** what the targets of its integration did with its records */
+  targets?: Delivery[];
+  /** set if it has succeeded, but a target's queue has not delivered it: rejected, undelivered, unknown, discarded or waiting */
+  undelivered?: string;
   /** with run, the workflow run that this entry belongs to; such an entry cannot be resent */
   workflow?: string;
   run?: string;
@@ -2432,7 +2465,7 @@ export interface Message {
   request?: string;
   /** shared by all attempts of one message */
   identity?: string;
-  /** done, refused, retrying, failed (awaiting a resend or discard) or resolved */
+  /** done, refused, retrying, failed (awaiting a resend or discard), approval (a record that awaits one) or resolved */
   state?: string;
   /** the message failed and later succeeded or was discarded */
   resolved?: boolean;
@@ -2502,6 +2535,8 @@ export interface Messages {
   coverage: Coverage;
   /** what a query with search or key could not cover */
   scope?: SearchScope;
+  /** on the first page of a query with key: what each target did with that key, regardless of the other filters */
+  deliveries?: Delivery[];
 }
 
 /** Content is what went into a service or came out of it. */
@@ -4562,7 +4597,7 @@ export interface TodoItem {
   action: string;
   /** the minimum role for the action */
   role: Role;
-  /** parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, backlog, source, job or backup; failed_messages: orphaned if their channel was deleted; failed_messages and outcome: queue_stopped if their target's queue waits for them */
+  /** parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, backlog, source, job or backup; failed_messages: orphaned if their channel was deleted, or no_result if an outcome was settled without the result that they need; failed_messages and outcome: queue_stopped if their target's queue waits for them */
   reason?: string;
   /** parked_run: the step; approval: the awaited signals */
   step?: string;
@@ -4590,7 +4625,7 @@ export interface TodoItem {
   position?: PositionReset;
   /** approval, parked_run, failed_runs and paused: up to 20 of the runs */
   runs?: TodoRun[];
-  /** outcome: the oldest 20 */
+  /** outcome: the oldest 20; with the reason no_result: up to 20 to settle again */
   outcomes?: OnceRecord[];
   /** job_run: the oldest 20 */
   job_runs?: TodoJobRun[];
@@ -4676,6 +4711,8 @@ export interface TodoRecord {
   reason: string;
   /** a code for the reason, if it is of a known type */
   cause?: Cause;
+  /** up to 20 business keys */
+  keys?: BusinessKey[];
   /** its last resend was held back, because later input has written its key */
   held?: boolean;
   /** only for record_approval */
@@ -5030,6 +5067,8 @@ export interface WorkflowCount {
   state: string;
   step?: string;
   runs: number;
+  /** of the state failed: how many of the runs have ended because a person declined their approval */
+  declined?: number;
 }
 
 /** WorkflowRun describes a run without its content. */
@@ -5040,7 +5079,7 @@ export interface WorkflowRun {
   state: string;
   /** the current step, the awaited signals, or sleep */
   step?: string;
-  /** why it is parked: unknown_outcome, step_failed, undo_failed, not_deterministic, code_failed or too_large */
+  /** why it is parked: unknown_outcome, step_failed, undo_failed, not_deterministic, code_failed or too_large; declined if it has ended because a person declined its approval */
   reason?: string;
   /** what is wrong and what to try */
   problem?: string;
@@ -6828,6 +6867,8 @@ export interface IntegrationSummary {
   failed?: number;
   /** expected fields that an unresolved input lacks */
   missing?: string[];
+  /** why a mirrored table may have rows that its source lacks, while the to-do list says so */
+  not_removed?: IntegrationNotRemoved;
   /** connections that it reads or writes and that do not exist */
   missing_connections?: string[];
   /** why it is paused or blocked, if that is a pause */
@@ -7072,6 +7113,8 @@ export interface IntegrationCounts {
   removed?: number;
   /** records that repeat a table's key with other values than an earlier record of their input; they also count as written or rejected */
   repeated?: number;
+  /** the part of rejected for which a check has asked for an approval */
+  asked?: number;
 }
 
 /** Run is the processing of one message, file or job run, as of its last attempt. */
@@ -7092,6 +7135,10 @@ export interface IntegrationRun {
   invalid?: string[];
   /** expected fields that its input lacked */
   missing?: string[];
+  /** it has failed before any target received a record */
+  untouched?: boolean;
+  /** it has failed, and its input was discarded */
+  discarded?: boolean;
   /** how many of the counted records a continued run has read again, until it has caught up */
   reread?: number;
   /** why it has removed no rows from its mirrored tables */
@@ -7122,7 +7169,7 @@ export interface IntegrationChangedInput {
   input: string;
 }
 
-/** RejectedRecord is a record that awaits a resend or discard. */
+/** RejectedRecord is a record that can be resent or discarded. */
 export interface IntegrationRejectedRecord {
   /** its message ID, with which it is read, corrected, resent and discarded */
   id: string;
@@ -7143,6 +7190,8 @@ export interface IntegrationRejectedRecord {
   delivered?: string[];
   /** its last resend was held back, because later input has written its key, or may have */
   held?: boolean;
+  /** why it needs no action: declined, or superseded (later input has written its keys); it is deleted after 90 days */
+  closed?: string;
   /** a code for the reason, if it is of a known type */
   cause?: Cause;
   /** present while it waits for an approval */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Finding } from '../api/types'
+import type { Finding, TodoItem } from '../api/types'
 import { findingsByEntry, problemCount } from './badges'
 
 const since = '2026-01-02T03:04:05Z'
@@ -33,4 +33,10 @@ it('counts each unknown outcome, but one alert for all', () => {
   const findings = [finding('unknown_outcome', 'service', { value: 6 }), finding('backlog', 'channel', { value: 9 })]
   const found = findingsByEntry(findings, new Set(['outcomes', 'queues', 'alerts']), 0)
   expect([...found.values()].map(problemCount)).toEqual([6, 1, 2])
+})
+
+it('counts for the rejected records also if files have failed', () => {
+  const todo = [{ kind: 'rejected_records', service: 'x', count: 2 }] as TodoItem[]
+  const counts = (value: number) => [...findingsByEntry([finding('unresolved', 'service', { value })], new Set(['rejected', 'messages']), 0, todo).values()].map(problemCount)
+  expect([counts(2), counts(3)]).toEqual([[1, 0], [1, 1]])
 })

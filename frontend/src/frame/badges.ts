@@ -1,6 +1,6 @@
 // Assigns health findings to the navigation entries where they can be investigated.
 import type { Finding, TodoItem } from '../api/types'
-import { rejectedRecordsOf } from '../shared/health/listed'
+import { hasRejectedRecords, rejectedRecordsOf } from '../shared/health/listed'
 import { entryOf } from './sections'
 
 const byCondition = new Map([
@@ -15,12 +15,13 @@ function candidates({ condition, kind }: Finding): (string | undefined)[] {
 
 const fires = (finding: Finding, now: number) => !finding.no_alert && (!finding.for_seconds || now - Date.parse(finding.since) >= 1000 * finding.for_seconds)
 
-/** Findings by entry id. Each counts for one visible entry, and for Alerts once it has lasted long enough to fire. */
+/** Findings by entry id. Each counts for the visible entries that resolve it, and for Alerts once it has lasted long enough to fire. */
 export function findingsByEntry(findings: readonly Finding[], visible: ReadonlySet<string>, now: number, todo: readonly TodoItem[] = []): Map<string, Finding[]> {
   const found = new Map([...visible].map((id): [string, Finding[]] => [id, []]))
   for (const finding of findings) {
     const id = [rejectedRecordsOf(finding, todo) && 'rejected', ...candidates(finding)].find((one) => one !== undefined && visible.has(one))
     if (id !== undefined) found.get(id)?.push(finding)
+    if (id !== 'rejected' && hasRejectedRecords(finding, todo)) found.get('rejected')?.push(finding) // it also counts failed inputs
     if (fires(finding, now)) found.get('alerts')?.push({ ...finding, value: 1 }) // one alert, whatever it counts
   }
   return found

@@ -99,7 +99,7 @@ const patience = 5 * time.Second
 
 // await waits until a run has ended.
 func (a *app) await(ctx context.Context, c *client.Client, run jobapi.Run) (jobapi.Run, error) {
-	begun, told := time.Now(), false
+	begun, told, noted := time.Now(), false, 0
 	tick := time.NewTicker(100 * time.Millisecond)
 	defer tick.Stop()
 	for {
@@ -115,7 +115,11 @@ func (a *app) await(ctx context.Context, c *client.Client, run jobapi.Run) (joba
 		if over(now) {
 			return now, nil
 		}
-		if !told && now.State == "planned" && time.Since(begun) > patience {
+		if now.State == "planned" && now.Attempt > noted {
+			noted = now.Attempt
+			a.Note("Attempt %d has failed, and the run waits for the next one%s", now.Attempt, screen.Pick(now.Reason == "", ".", ": "+screen.Clean(now.Reason)))
+		}
+		if !told && now.State == "planned" && noted == 0 && time.Since(begun) > patience {
 			told = true
 			a.Note("The run is queued%s.", screen.Pick(now.Reason == "", "", ": "+screen.Clean(now.Reason)))
 			if err := a.noteSchedule(ctx, c); err != nil {

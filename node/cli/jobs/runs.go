@@ -148,7 +148,7 @@ func (a *app) outcome(r jobapi.Run) error {
 	if r.State != "done" {
 		what := map[string]string{
 			"failed": "the run failed", "timed_out": "the run timed out", "skipped": "the run was skipped", "unknown": "the outcome is unknown",
-			"dismissed": "the outcome is unknown",
+			"dismissed": "the run was dismissed",
 		}[r.State]
 		reason := screen.Pick(r.Reason == "", "", ": "+r.Reason)
 		return command.Failf(command.ExitFailed, "run job %s: %s%s%s", r.Job, what, reason, screen.Pick(r.CID == "", "", "\ncid: "+r.CID)).

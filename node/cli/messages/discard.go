@@ -23,8 +23,8 @@ func newDiscard(a *app) *cobra.Command {
 		Use: "discard [ID…]", Short: "Resolve failed messages without processing them",
 		Long: `Marks failed messages as resolved without calling their service. They are
 removed from the list of unresolved messages and are skipped when you resend by
-filter. A failed file is moved from the failed folder to the discarded folder;
-nothing is deleted.
+filter. A failed file is moved from the failed folder to the discarded folder.
+A rejected record or a dead letter is deleted permanently.
 
 ID is a message ID, or a correlation ID to select all of its failed messages.
 Instead of IDs, --cause selects all messages of a failure group.`,

@@ -19,6 +19,7 @@ func newTimeline(a *app) *cobra.Command {
 		Use: "timeline [NAME=]VALUE", Short: "Show everything that happened to a business key",
 		Long: `Shows the messages with a business key on all nodes, oldest first: requests,
 files, deliveries, failed attempts and resends, each with its outgoing calls.
+A table above them shows what each target of an integration did with the key.
 The value must match exactly. Without NAME, it matches a key with any name.
 
 Messages get keys from the track setting of their channel, from ctx.track in a
@@ -37,6 +38,7 @@ service, and from the message that published them.`,
 }
 
 func showTimeline(o *screen.Screen, t messageapi.Timeline) {
+	showDeliveries(o, t.Deliveries)
 	calls := map[string][]messageapi.Span{}
 	for _, s := range t.Calls {
 		calls[s.Message] = append(calls[s.Message], s)
@@ -44,7 +46,7 @@ func showTimeline(o *screen.Screen, t messageapi.Timeline) {
 	var rows [][]screen.Cell
 	for _, m := range t.Messages {
 		name := messageName(m) + screen.Pick(m.Resent == "", "", " (resend)") + screen.Pick(m.Attempt > 1, fmt.Sprintf(" (attempt %d)", m.Attempt), "")
-		rows = append(rows, screen.Row(m.At, name, screen.Styled(outcomeStyle(m.Outcome), cmp.Or(m.Records, m.Outcome)), screen.OrDash(state(m)), m.Node, m.CID, why(m)))
+		rows = append(rows, screen.Row(m.At, name, outcomeCell(m), screen.OrDash(state(m)), m.Node, m.CID, why(m)))
 		for _, s := range calls[m.ID] {
 			outcome := screen.Pick(s.Code == "", "done", "failed")
 			rows = append(rows, screen.Row(s.Start, "  "+label(s), screen.Styled(outcomeStyle(outcome), outcome), "-", s.Node, "-", screen.OrDash(s.Error)))
@@ -72,10 +74,7 @@ func messageName(m messageapi.Message) string {
 
 // keysText lists a message's business keys as NAME=VALUE.
 func keysText(m messageapi.Message) string {
-	var words []string
-	for _, key := range m.Keys {
-		words = append(words, key.Name+"="+key.Value)
-	}
+	words := keyWords(m.Keys)
 	if m.MoreKeys > 0 {
 		words = append(words, fmt.Sprintf("%d more", m.MoreKeys))
 	}
@@ -96,6 +95,9 @@ var contentGaps = map[string]string{
 func showScope(o *screen.Screen, s *messageapi.SearchScope, foundNothing bool) {
 	if s == nil {
 		return
+	}
+	if len(s.Similar) > 0 {
+		o.Line("found in another letter case: %s", screen.Clean(strings.Join(s.Similar, ", ")))
 	}
 	gap := func(applies bool, text string) {
 		if applies {

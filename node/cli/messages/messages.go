@@ -147,6 +147,8 @@ func state(m messageapi.Message) string {
 		return "unresolved"
 	case m.State == messageapi.MessageRetrying:
 		return m.State
+	case m.State == messageapi.MessageApproval:
+		return "awaiting approval"
 	}
 	return ""
 }
@@ -173,6 +175,7 @@ func wholeMessages(all []messageapi.Message) []wholeMessage {
 
 // messageTable with identify adds the columns that select one message for a resend or discard.
 func messageTable(o *screen.Screen, page messageapi.Messages, identify bool) {
+	showDeliveries(o, page.Deliveries)
 	if len(page.Items) == 0 && page.Next == "" {
 		o.Line("no messages found")
 	}
@@ -181,7 +184,7 @@ func messageTable(o *screen.Screen, page messageapi.Messages, identify bool) {
 	for _, m := range page.Items {
 		took := screen.Styled(screen.StyleIf(m.Slow, screen.Yellow), screen.FormatMillis(m.TookMS))
 		row := screen.Row(
-			m.At, screen.Styled(outcomeStyle(m.Outcome), cmp.Or(m.Records, m.Outcome)), took, screen.OrDash(cmp.Or(m.Service, m.Path)), m.CID, max(m.Attempts, 1), screen.OrDash(state(m)), why(m),
+			m.At, outcomeCell(m), took, screen.OrDash(cmp.Or(m.Service, m.Path)), m.CID, max(m.Attempts, 1), screen.OrDash(state(m)), why(m),
 		)
 		if identify {
 			row = slices.Insert(row, len(row)-1, screen.Row(screen.OrDash(m.Channel), m.ID)...)

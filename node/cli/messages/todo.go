@@ -83,6 +83,9 @@ func (v todoView) show(o *screen.Screen, list todoapi.TodoList) {
 		if item.Detail != "" {
 			o.Line("  %s", screen.CleanLine(item.Detail))
 		}
+		if f := item.Failure; f != nil && len(f.Keys) > 0 {
+			o.Line("  keys: %s", screen.CleanLine(strings.Join(keyWords(f.Keys), ", ")))
+		}
 		v.showChoices(o, item)
 		o.Line("")
 	}

@@ -87,6 +87,8 @@ func todoChoices(item todoapi.TodoItem, withContent bool) (choices []choice, cov
 		choices = restoredFailureChoices(item)
 	case item.Restored && len(item.Records) > 0:
 		return restoredRecordChoices(item), int64(len(item.Records))
+	case item.Reason == todoapi.ReasonNoResult && len(item.Outcomes) > 0:
+		choices = missingResultChoices(item)
 	case len(item.Messages) > 0:
 		return singleMessageChoices(item), int64(len(item.Messages))
 	case item.Failure != nil:
@@ -139,7 +141,7 @@ func approvalChoices(item todoapi.TodoItem, withContent bool) (choices []choice)
 
 func recordApprovalChoices(item todoapi.TodoItem) (choices []choice) {
 	for _, r := range item.Records {
-		text := fmt.Sprintf("%s %d: %s", screen.Pick(r.File == "", "record", r.File+", line"), r.Line, r.Reason+r.Question.Remark())
+		text := fmt.Sprintf("%s %d: %s", screen.Pick(r.File == "", "record", r.File+", line"), r.Line, reasonWithKeys(r)+r.Question.Remark())
 		decide := func(verb string) suggestion {
 			return suggest("integrations approvals "+verb, item.Subject, r.ID, r.Question.Version)
 		}
@@ -151,9 +153,7 @@ func recordApprovalChoices(item todoapi.TodoItem) (choices []choice) {
 func outcomeChoices(item todoapi.TodoItem, withContent bool) (choices []choice) {
 	for _, r := range item.Outcomes {
 		about := []string{r.Key, "started " + screen.LocalTime(r.At)}
-		for _, k := range r.Keys {
-			about = append(about, k.Name+"="+k.Value)
-		}
+		about = append(about, keyWords(r.Keys)...)
 		about = append(about, r.Target, r.Value, mailText(r), r.Warning)
 		if r.Kind == "mail" && !withContent {
 			about = append(about, "--content shows its recipients and subject")
@@ -265,7 +265,7 @@ func recordChoices(item todoapi.TodoItem) (choices []choice) {
 			choices = append(choices, heldRecordChoices(item, r, where)...)
 			continue
 		}
-		text := fmt.Sprintf("%s %d: %s; save it in FILE, correct it, and resend it:", where, r.Line, r.Reason)
+		text := fmt.Sprintf("%s %d: %s; save it in FILE, correct it, and resend it:", where, r.Line, reasonWithKeys(r))
 		choices = append(choices, choose(text, correctCommands(r.ID)...))
 	}
 	if item.Service != "" {

@@ -91,6 +91,8 @@ func showNextStep(o *screen.Screen, m messageapi.Message) {
 		o.Line("%s", screen.Clean(text+screen.Pick(r.CID == "" || r.CID == m.CID, "", "; signalbox trace "+r.CID)))
 	case m.State == messageapi.MessageRetrying:
 		o.Line("retrying: another attempt will follow")
+	case m.State == messageapi.MessageApproval:
+		o.Line("to approve or decline: signalbox todo")
 	case m.Outcome != messageapi.OutcomeDone && !m.Batch:
 		if m.Input || m.Channel != "" && m.Source != "" {
 			o.Line("to resend:   signalbox messages resend %s", m.ID)
@@ -104,7 +106,9 @@ func showNextStep(o *screen.Screen, m messageapi.Message) {
 func showMessage(o *screen.Screen, m messageapi.Message) {
 	name := messageName(m)
 	outcome := o.Paint(outcomeStyle(m.Outcome), m.Outcome) + " after"
-	if m.Outcome == messageapi.OutcomeDone {
+	if m.Undelivered != "" {
+		outcome = o.Paint(deliveryStyle(m.Undelivered), "queued") + " in"
+	} else if m.Outcome == messageapi.OutcomeDone {
 		outcome = o.Paint(outcomeStyle(m.Outcome), "completed") + " in"
 	}
 	o.Line("%s %s %s%s", screen.Clean(name), outcome, screen.FormatMillis(m.TookMS), screen.Pick(m.Status == 0, "", fmt.Sprintf(" with status %d", m.Status)))
@@ -113,6 +117,7 @@ func showMessage(o *screen.Screen, m messageapi.Message) {
 		{"reason", m.Error},
 		{"location", m.Place},
 		{"service", m.Service},
+		{"targets", targetsText(m)},
 		{"version", screen.ShortHash(m.Version)},
 		{"channel", m.Channel},
 		{"client", strings.TrimSpace(m.User + " " + m.Client)},

@@ -112,7 +112,12 @@ func (a *app) summarizeWorkflows(ctx context.Context, c *client.Client, name str
 			rows = append(rows, screen.Row(w.Name, "-", "-", 0))
 		}
 		for _, n := range w.Counts {
-			rows = append(rows, screen.Row(w.Name, n.State, screen.OrDash(n.Step), n.Runs))
+			if n.Runs > n.Declined {
+				rows = append(rows, screen.Row(w.Name, n.State, screen.OrDash(n.Step), n.Runs-n.Declined))
+			}
+			if n.Declined > 0 {
+				rows = append(rows, screen.Row(w.Name, workflowapi.ReasonDeclined, "-", n.Declined))
+			}
 		}
 	}
 	return a.Show(all, func(o *screen.Screen) { o.Table([]string{"WORKFLOW", "STATE", "STEP", "RUNS"}, rows) })
@@ -125,12 +130,15 @@ func showRuns(o *screen.Screen, runs []workflowapi.WorkflowRun) {
 	}
 	var rows [][]screen.Cell
 	for _, r := range runs {
-		rows = append(rows, screen.Row(r.Workflow, r.ID, screen.Styled(outcomeStyle(r.State), runState(r)), screen.OrDash(r.Step), screen.OrDash(r.Reason), screen.When(r.Started), screen.When(r.Due)))
+		rows = append(rows, screen.Row(r.Workflow, r.ID, screen.Styled(outcomeStyle(runState(r)), runState(r)), screen.OrDash(r.Step), screen.OrDash(r.Reason), screen.When(r.Started), screen.When(r.Due)))
 	}
 	o.Table([]string{"WORKFLOW", "ID", "STATE", "STEP", "REASON", "STARTED", "DUE"}, rows)
 }
 
 func runState(r workflowapi.WorkflowRun) string {
+	if r.Reason == workflowapi.ReasonDeclined {
+		return r.Reason
+	}
 	return r.State + screen.Pick(r.Undoing, ", undoing", "") + screen.Pick(r.Overdue, ", overdue", "")
 }
 

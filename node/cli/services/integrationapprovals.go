@@ -83,14 +83,14 @@ further approval.`,
 func newRecordDecline(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "decline NAME ID VERSION", Short: "Decline a waiting record",
-		Long:    "Rejects the record. It stays in \"signalbox todo\" until you correct or discard it.",
+		Long:    "Closes the record without delivering it. A resend by its ID asks again.",
 		Example: "  signalbox integrations approvals decline orders ID VERSION",
 		Args:    command.Args(3, 3, "NAME ID VERSION"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			if _, err := c.Call(ctx, integrationapi.DeclineRecord, recordDecisionOf(given)); err != nil {
 				return err
 			}
-			return a.Show(map[string]string{"declined": given[1]}, func(o *screen.Screen) { o.Line("declined; the record is now listed as rejected") })
+			return a.Show(map[string]string{"declined": given[1]}, func(o *screen.Screen) { o.Line("declined; the record is not delivered") })
 		}),
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -78,18 +79,20 @@ func showIntegrations(o *screen.Screen, all []integrationapi.Summary) {
 		return
 	}
 	var rows [][]screen.Cell
+	anyAsked := slices.ContainsFunc(all, func(s integrationapi.Summary) bool { return s.Total.Asked > 0 })
 	for _, s := range all {
 		state := screen.Pick(s.State == integrationapi.StateActive && s.Waiting != nil, "waiting", s.State)
 		last := "-"
 		if s.Last != nil {
-			last = screen.LocalTime(s.Last.Started) + " " + s.Last.State
+			last = screen.LocalTime(s.Last.Started) + " " + runStateText(*s.Last)
 		}
-		rows = append(rows, append(screen.Row(s.Name, state, endpointsText(s.Sources), endpointsText(s.Targets), last), countCells(s.Total)...))
+		rows = append(rows, append(screen.Row(s.Name, state, endpointsText(s.Sources), endpointsText(s.Targets), last), countCells(s.Total, anyAsked)...))
 	}
-	o.Table([]string{"NAME", "STATE", "SOURCE", "TARGETS", "LAST RUN", "READ", "WRITTEN", "SKIPPED", "REJECTED"}, rows)
+	o.Table(append([]string{"NAME", "STATE", "SOURCE", "TARGETS", "LAST RUN"}, countHeads(anyAsked)...), rows)
 	for _, s := range all {
 		for _, note := range append([]string{
 			s.Reason, waitText(s.Waiting), catchUpText(s.Last), s.ModelError,
+			screen.Pick(s.NotRemoved != nil, "its mirror may have rows that its source lacks; see signalbox todo", ""),
 			screen.Pick(len(s.Missing) > 0, "its input lacks "+strings.ReplaceAll(strings.Join(s.Missing, ", "), `\.`, "."), ""),
 			screen.Pick(s.Failed > 0, screen.Plural(s.Failed, "failed input")+" to correct, resend or discard; see signalbox messages --unresolved", ""),
 			screen.Pick(s.Unresolved > 0, screen.Plural(s.Unresolved, "rejected record")+" to resend or discard; see signalbox messages --unresolved", ""),
@@ -109,8 +112,19 @@ func waitText(w *integrationapi.Wait) string {
 	return "its run waits for the connection " + w.Connection + ": " + cmp.Or(w.Reason, "the remote system limits requests")
 }
 
-func countCells(c integrationapi.Counts) (cells []screen.Cell) {
-	for _, n := range []int64{c.Read, c.Written, c.Skipped, c.Rejected} {
+func runStateText(r integrationapi.Run) string { return screen.Pick(r.Discarded, "discarded", r.State) }
+
+// countHeads has a column for the records that a check has asked about if withAsked is set.
+func countHeads(withAsked bool) []string {
+	heads := []string{"READ", "WRITTEN", "SKIPPED", "REJECTED"}
+	if withAsked {
+		heads = append(heads, "FOR APPROVAL")
+	}
+	return heads
+}
+
+func countCells(c integrationapi.Counts, withAsked bool) (cells []screen.Cell) {
+	for _, n := range []int64{c.Read, c.Written, c.Skipped, c.Faulty(), c.Asked}[:len(countHeads(withAsked))] {
 		cells = append(cells, screen.Text(strconv.FormatInt(n, 10)))
 	}
 	return cells
@@ -127,7 +141,7 @@ func endpointsText(all []integrationapi.Endpoint) string {
 func newIntegrationRuns(a *app) *cobra.Command {
 	return &cobra.Command{
 		Use: "show NAME", Short: "Show an integration with its latest runs", Example: "  signalbox integrations show stock",
-		Long: "A run processes one message, file or job run. Each record that it reads is\nwritten, skipped or rejected.",
+		Long: "A run processes one message, file or job run. Each record that it reads is\nwritten, skipped, rejected, or held for an approval.",
 		Args: command.Args(1, 1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
 			s, err := c.Call(ctx, integrationapi.ShowIntegration, wire.Name{Name: given[0]})
@@ -142,13 +156,14 @@ func newIntegrationRuns(a *app) *cobra.Command {
 				showIntegrations(o, []integrationapi.Summary{s})
 				showTargetQueues(o, s.Queues)
 				var rows [][]screen.Cell
+				anyAsked := slices.ContainsFunc(activity.Runs, func(r integrationapi.Run) bool { return r.Counts.Asked > 0 })
 				for _, r := range activity.Runs {
-					row := append(screen.Row(screen.LocalTime(r.Started), r.State, screen.OrDash(r.File)), countCells(r.Counts)...)
+					row := append(screen.Row(screen.LocalTime(r.Started), runStateText(r), screen.OrDash(r.File)), countCells(r.Counts, anyAsked)...)
 					rows = append(rows, append(row, screen.Text(screen.OrDash(r.Error))))
 				}
 				if len(rows) > 0 {
 					o.Line("")
-					o.Table([]string{"STARTED", "STATE", "FILE", "READ", "WRITTEN", "SKIPPED", "REJECTED", "ERROR"}, rows)
+					o.Table(slices.Concat([]string{"STARTED", "STATE", "FILE"}, countHeads(anyAsked), []string{"ERROR"}), rows)
 					showRunNotes(o, activity.Runs)
 				}
 			})

@@ -119,18 +119,23 @@ func TestApprovalOnTheCommandLine(t *testing.T) {
 		return fmt.Sprintf("%.60s", gjson.Get(notifications.String(), "..0.message").String()), nil
 	})
 	s.findings("")
+	s.totals("{1 0 0 1} runs=1 records=0 messages=0")
 	kittest.WantText(t, kittest.Must(s.signalbox("signalbox integrations approvals orders"))(t), "Order A is worth 6000")
 	kittest.Must(s.signalbox(s.offered("approve orders: 1 waiting record", "Order A is worth 6000", "integrations approvals approve")))(t)
 	s.totals("{1 1 0 0} runs=1 records=0 messages=0")
 
 	s.sendLargeOrder("B")
 	kittest.Must(s.signalbox(s.offered("approve orders", "Order B", "integrations approvals decline")))(t)
-	s.findings("unresolved: 1")
+	s.totals("{2 1 0 1} runs=2 records=0 messages=0")
+	s.isSettled()
+	s.equal("the declined record", s.rejections()[0].Closed, "declined")
+	s.equal("records that count against a release", s.summary().Total.Faulty(), 0)
+	kittest.WantText(t, kittest.Must(s.signalbox("signalbox integrations"))(t), "FOR APPROVAL")
 	s.equal("requests", received, `{"id":"A"}`)
 
 	s.sendLargeOrder("C")
 	deletion := kittest.Must(s.API.Call(t.Context(), integrationapi.DeleteIntegration, wire.WithNameAndBody("orders", integrationapi.DeleteRequest{})))(t)
-	s.equal("deleted records", deletion.Rejected, 2)
+	s.equal("deleted records", deletion.Rejected, 1)
 	s.equal("waiting records after the deletion", len(s.waitingRecords()), 0)
 }
 

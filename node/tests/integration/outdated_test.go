@@ -162,7 +162,8 @@ func holdOnCommandLine(s *site, db database) {
 	s.drop("2.csv", "sku,price\nA,2\n")
 	s.done(1, 0, 0)
 	s.exec(db, "DROP TRIGGER low")
-	run(0, "", "held back", "messages", "resend", "--service", "commands.run")
+	run(0, "", "done", "messages", "resend", "--service", "commands.run") // it omits the superseded record
+	run(0, "", "held back", "messages", "resend", id)
 	run(1, `{"sku":"A","price":"1"}`, "the correction was held back", "messages", "correct", id, "--input", "-")
 	run(0, `{"sku":"A","price":"1"}`, "held back", "messages", "correct", id, "--input", "-", "--skip-outdated")
 	s.hasRows(db, allPrices, "A,2", "B,0", "C,1")

@@ -220,7 +220,7 @@ func (s *site) done(written, skipped, rejected int64) {
 	s.t.Helper()
 	want := integrationapi.Counts{Read: written + skipped + rejected, Written: written, Skipped: skipped, Rejected: rejected}
 	run := s.await(integrationapi.RunDone, integrationapi.RunFailed)
-	want.Repeated = run.Counts.Repeated // it is not an outcome
+	want.Repeated, want.Asked = run.Counts.Repeated, run.Counts.Asked // they are no outcomes
 	if run.State != integrationapi.RunDone || run.Counts != want {
 		s.t.Fatalf("got the run %+v, which rejected %+v; want %+v", run, s.rejections(), want)
 	}

@@ -66,5 +66,5 @@ var DeclineRecord = wire.Op[wire.NameAndBody[RecordDecision], wire.None]{
 	Path:    "/integrations/{name}/approvals/decline",
 	Role:    odb.Operator,
 	Effect:  wire.Mutating,
-	Summary: "Decline a record that waits at a check in the name of the caller's account. It becomes a rejected record.",
+	Summary: "Decline a record that waits at a check in the name of the caller's account. It is not delivered, and needs no further action.",
 }

@@ -15,7 +15,11 @@ type Counts struct {
 
 	Removed  int64 `json:"removed,omitempty" jsonschema:"rows that were removed from mirrored tables; they are not records of the source"`
 	Repeated int64 `json:"repeated,omitempty" jsonschema:"records that repeat a table's key with other values than an earlier record of their input; they also count as written or rejected"`
+	Asked    int64 `json:"asked,omitempty" jsonschema:"the part of rejected for which a check has asked for an approval"`
 }
+
+// Faulty returns the number of rejected records without those for which a check has asked for an approval.
+func (c Counts) Faulty() int64 { return max(c.Rejected-c.Asked, 0) }
 
 // The values of [Run.State].
 const (
@@ -38,6 +42,9 @@ type Run struct {
 	Error   string    `json:"error,omitempty"`
 	Invalid []string  `json:"invalid,omitempty" jsonschema:"lines and reasons of the first 10 invalid records, if several caused its failure"`
 	Missing []string  `json:"missing,omitempty" jsonschema:"expected fields that its input lacked"`
+
+	Untouched bool `json:"untouched,omitempty" jsonschema:"it has failed before any target received a record"`
+	Discarded bool `json:"discarded,omitempty" jsonschema:"it has failed, and its input was discarded"`
 
 	Reread int64 `json:"reread,omitempty" jsonschema:"how many of the counted records a continued run has read again, until it has caught up"`
 
@@ -64,7 +71,7 @@ type ChangedInput struct {
 	Input   string    `json:"input" jsonschema:"ID with which the editor opens that input"`
 }
 
-// RejectedRecord is a record that awaits a resend or discard.
+// RejectedRecord is a record that can be resent or discarded.
 type RejectedRecord struct {
 	ID        string              `json:"id" jsonschema:"its message ID, with which it is read, corrected, resent and discarded"`
 	Run       string              `json:"run"`
@@ -78,6 +85,8 @@ type RejectedRecord struct {
 	Keys      map[string][]string `json:"keys,omitempty" jsonschema:"business keys"`
 	Delivered []string            `json:"delivered,omitempty" jsonschema:"targets that have received it, and that a resend skips"`
 	Held      bool                `json:"held,omitempty" jsonschema:"its last resend was held back, because later input has written its key, or may have"`
+
+	Closed string `json:"closed,omitempty" jsonschema:"why it needs no action: declined, or superseded (later input has written its keys); it is deleted after 90 days"`
 
 	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the reason, if it is of a known type"`
 

@@ -16,6 +16,8 @@ type FailureGroup struct {
 	Last    time.Time `json:"last"`
 	Sample  Message   `json:"sample" jsonschema:"the newest attempt, which has the group's service, code and source line"`
 
+	Keys []api.BusinessKey `json:"keys,omitempty" jsonschema:"up to 20 business keys of its newest messages; an HL7 message has its control_id"`
+
 	SourceService string `json:"source_service,omitempty" jsonschema:"the service that contains the source line: the sample's service, or one that it called"`
 	SourceVersion string `json:"source_version,omitempty" jsonschema:"hash of that service's package when the sample failed"`
 }

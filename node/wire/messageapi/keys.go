@@ -20,6 +20,8 @@ type SearchScope struct {
 
 	FailedFiles []string `json:"failed_files,omitempty" jsonschema:"in a search by key: the newest unresolved files, whose unread records have no keys"`
 	Rejecting   []string `json:"rejecting,omitempty" jsonschema:"in a search by key: channels with file.bad_records=reject, whose rejected records are only in their reports"`
+
+	Similar []string `json:"similar,omitempty" jsonschema:"in a search by key without a result: the stored values that differ only in letter case"`
 }
 
 // The values of [SearchScope.Content].
@@ -38,4 +40,6 @@ type Timeline struct {
 	More     bool         `json:"more,omitempty" jsonschema:"older messages or further calls were omitted; list the messages with the parameter key"`
 	Coverage api.Coverage `json:"coverage"`
 	Scope    SearchScope  `json:"scope"`
+
+	Deliveries []Delivery `json:"deliveries,omitempty" jsonschema:"what each target did with the key: its unresolved failure, or else its latest result"`
 }

@@ -13,6 +13,7 @@ const (
 	MessageRefused  = "refused"  // it was rejected, and its sender received the error
 	MessageRetrying = "retrying" // its source will deliver it again
 	MessageFailed   = "failed"   // it needs a resend or a discard
+	MessageApproval = "approval" // a record that waits for an approval
 	MessageResolved = "resolved" // see [Message.Resolution]
 )
 
@@ -21,11 +22,14 @@ const (
 	ResolvedByResend  = "resent"
 	ResolvedByRetry   = "retried"
 	ResolvedByDiscard = "discarded"
+
+	ResolvedByDecline    = "declined"   // a person has declined the record's approval
+	ResolvedByLaterInput = "superseded" // later input has written the record's keys
 )
 
 // Resolution says why a failed message needs no further action.
 type Resolution struct {
-	How string    `json:"how" jsonschema:"resent, retried (its source delivered it again), discarded, or purged (deleted with its backlog)"`
+	How string    `json:"how" jsonschema:"resent, retried (its source delivered it again), discarded, purged (deleted with its backlog), declined (its approval), or superseded (later input has written its keys)"`
 	At  time.Time `json:"at,omitzero"`
 	By  string    `json:"by,omitempty" jsonschema:"the account that resent, discarded or purged it"`
 	CID string    `json:"cid,omitempty" jsonschema:"correlation ID of the successful attempt"`

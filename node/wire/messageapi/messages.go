@@ -51,13 +51,16 @@ type Message struct {
 
 	Records string `json:"records,omitempty" jsonschema:"if the entry stands for records of an integration: written, skipped, rejected or unprocessed"`
 
+	Targets     []Delivery `json:"targets,omitempty" jsonschema:"what the targets of its integration did with its records"`
+	Undelivered string     `json:"undelivered,omitempty" jsonschema:"set if it has succeeded, but a target's queue has not delivered it: rejected, undelivered, unknown, discarded or waiting"`
+
 	Workflow string `json:"workflow,omitempty" jsonschema:"with run, the workflow run that this entry belongs to; such an entry cannot be resent"`
 	Run      string `json:"run,omitempty"`
 	Request  string `json:"request,omitempty" jsonschema:"of a synchronous request that can be resent: its ID, which is the same whenever the request is repeated"`
 
 	// The life cycle belongs to the message; the fields above describe one of its attempts.
 	Identity   string           `json:"identity,omitempty" jsonschema:"shared by all attempts of one message"`
-	State      string           `json:"state,omitempty" jsonschema:"done, refused, retrying, failed (awaiting a resend or discard) or resolved"`
+	State      string           `json:"state,omitempty" jsonschema:"done, refused, retrying, failed (awaiting a resend or discard), approval (a record that awaits one) or resolved"`
 	Resolved   bool             `json:"resolved,omitempty" jsonschema:"the message failed and later succeeded or was discarded"`
 	Cause      string           `json:"cause,omitempty" jsonschema:"ID of the failure group of an unresolved message, determined by its last attempt"`
 	Resolution *Resolution      `json:"resolution,omitempty"`
@@ -107,6 +110,8 @@ type Messages struct {
 	Coverage api.Coverage `json:"coverage"`
 
 	Scope *SearchScope `json:"scope,omitempty" jsonschema:"what a query with search or key could not cover"`
+
+	Deliveries []Delivery `json:"deliveries,omitempty" jsonschema:"on the first page of a query with key: what each target did with that key, regardless of the other filters"`
 }
 
 // Content is what went into a service or came out of it.

@@ -3,6 +3,7 @@ package todoapi
 import (
 	"time"
 
+	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/node/wire/integrationapi"
@@ -68,6 +69,9 @@ const ReasonOrphaned = "orphaned"
 // ReasonQueueStopped is the [TodoItem.Reason] of failed messages and unknown outcomes in the stopped queue of an integration's target.
 const ReasonQueueStopped = "queue_stopped"
 
+// ReasonNoResult is the [TodoItem.Reason] of messages whose service has failed on an outcome that was settled without a result.
+const ReasonNoResult = "no_result"
+
 // The values of [TodoGap.Source].
 const (
 	SourceWorkflows    = "workflows"
@@ -110,7 +114,7 @@ type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 	Due     time.Time `json:"due,omitzero" jsonschema:"the earliest time at which one expires without a decision"`
 	Action  string    `json:"action" jsonschema:"approve, settle, retry, rerun, correct, edit, resend, discard, move, fix, confirm, review or resume; later releases add others"`
 	Role    odb.Role  `json:"role" jsonschema:"the minimum role for the action"`
-	Reason  string    `json:"reason,omitempty" jsonschema:"parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, backlog, source, job or backup; failed_messages: orphaned if their channel was deleted; failed_messages and outcome: queue_stopped if their target's queue waits for them"`
+	Reason  string    `json:"reason,omitempty" jsonschema:"parked_run: why the runs are parked; setting: the code of the pin or rule; paused: cluster, runs, backlog, source, job or backup; failed_messages: orphaned if their channel was deleted, or no_result if an outcome was settled without the result that they need; failed_messages and outcome: queue_stopped if their target's queue waits for them"`
 	Step    string    `json:"step,omitempty" jsonschema:"parked_run: the step; approval: the awaited signals"`
 
 	Detail     string      `json:"detail,omitempty" jsonschema:"the error or the reason, in English"`
@@ -129,7 +133,7 @@ type TodoItem struct { //nolint:revive // TypeScript and OpenAPI have one namesp
 	Position *channelapi.PositionReset `json:"position,omitempty" jsonschema:"only for position_reset"`
 
 	Runs     []TodoRun                `json:"runs,omitempty" jsonschema:"approval, parked_run, failed_runs and paused: up to 20 of the runs"`
-	Outcomes []outcomeapi.OnceRecord  `json:"outcomes,omitempty" jsonschema:"outcome: the oldest 20"`
+	Outcomes []outcomeapi.OnceRecord  `json:"outcomes,omitempty" jsonschema:"outcome: the oldest 20; with the reason no_result: up to 20 to settle again"`
 	JobRuns  []TodoJobRun             `json:"job_runs,omitempty" jsonschema:"job_run: the oldest 20"`
 	Records  []TodoRecord             `json:"records,omitempty" jsonschema:"rejected_records and record_approval: the oldest 20"`
 	Failure  *messageapi.FailureGroup `json:"failure,omitempty" jsonschema:"failed_messages: their group, whose cause selects them"`
@@ -198,8 +202,9 @@ type TodoRecord struct { //nolint:revive // TypeScript and OpenAPI have one name
 	Line   int    `json:"line"`
 	Reason string `json:"reason"`
 
-	Cause *base.Cause `json:"cause,omitempty" jsonschema:"a code for the reason, if it is of a known type"`
-	Held  bool        `json:"held,omitempty" jsonschema:"its last resend was held back, because later input has written its key"`
+	Cause *base.Cause       `json:"cause,omitempty" jsonschema:"a code for the reason, if it is of a known type"`
+	Keys  []api.BusinessKey `json:"keys,omitempty" jsonschema:"up to 20 business keys"`
+	Held  bool              `json:"held,omitempty" jsonschema:"its last resend was held back, because later input has written its key"`
 
 	Question *integrationapi.Question `json:"question,omitempty" jsonschema:"only for record_approval"`
 }

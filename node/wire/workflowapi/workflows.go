@@ -18,6 +18,10 @@ const (
 	ParkedTooLarge         = "too_large"         // a value or the history exceeds its limit
 )
 
+// ReasonDeclined is the [WorkflowRun.Reason] of a run that has ended because a person declined its approval. Its state is
+// failed, but it counts as no failure.
+const ReasonDeclined = "declined"
+
 // The actions on runs.
 const (
 	RunSignal  = "signal"
@@ -43,6 +47,8 @@ type WorkflowCount struct {
 	State string `json:"state"`
 	Step  string `json:"step,omitempty"`
 	Runs  int64  `json:"runs"`
+
+	Declined int64 `json:"declined,omitempty" jsonschema:"of the state failed: how many of the runs have ended because a person declined their approval"`
 }
 
 // WorkflowRun describes a run without its content.
@@ -51,7 +57,7 @@ type WorkflowRun struct {
 	ID       string            `json:"id"`
 	State    string            `json:"state" jsonschema:"running, waiting, parked, paused, done, failed or cancelled"` //nolint:misspell // the state's name
 	Step     string            `json:"step,omitempty" jsonschema:"the current step, the awaited signals, or sleep"`
-	Reason   string            `json:"reason,omitempty" jsonschema:"why it is parked: unknown_outcome, step_failed, undo_failed, not_deterministic, code_failed or too_large"`
+	Reason   string            `json:"reason,omitempty" jsonschema:"why it is parked: unknown_outcome, step_failed, undo_failed, not_deterministic, code_failed or too_large; declined if it has ended because a person declined its approval"`
 	Problem  string            `json:"problem,omitempty" jsonschema:"what is wrong and what to try"`
 	Warning  string            `json:"warning,omitempty"`
 	Hash     string            `json:"hash" jsonschema:"the version of the workflow's code"`

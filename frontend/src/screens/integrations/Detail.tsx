@@ -18,7 +18,7 @@ import { Approvals } from './Approvals'
 import { enableSamplesOf } from './editor/enableSamples'
 import { draftId } from './editor/stored'
 import { FailedInputs } from './FailedInputs'
-import { countNames, IntegrationStatus, typeText } from './marks'
+import { countNames, countOf, IntegrationStatus, typeText } from './marks'
 import { Memory } from './Memory'
 import { Position } from './Position'
 import { editorAt, useActivity, useIntegration } from './queries'
@@ -57,8 +57,9 @@ function Body({ cluster, of }: Props) {
       {!of.outdated && (
         <>
           <div className="figures">
-            {countNames.map((name) => <Figure key={name} name={t(`integrations.${name}`)} bad={name === 'rejected' && of.unresolved > 0} more={t(`integrations.${name}.help`)}>{number(of.total[name])}</Figure>)}
+            {countNames.map((name) => <Figure key={name} name={t(`integrations.${name}`)} bad={name === 'rejected' && of.unresolved > 0} more={t(`integrations.${name}.help`)}>{number(countOf(of.total, name))}</Figure>)}
           </div>
+          {of.total.asked !== undefined && <p className="small">{t('integrations.asked', { n: of.total.asked })}</p>}
           {of.total.read > 0 && <p className="small quiet">{t('integrations.counts.crash')}</p>}
           {of.has_position && <Position cluster={cluster} name={of.name} />}
           <Queues cluster={cluster} of={of} />

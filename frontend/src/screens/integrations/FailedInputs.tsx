@@ -17,7 +17,7 @@ import { Panel } from '../../shared/ui/Panel'
 import { Shown } from '../../shared/ui/states'
 import { t, time } from '../../text'
 import { useFailedInputs } from './queries'
-import { resendNotes, runOf } from './resendNotes'
+import { deliveryNote, resendNotes, runOf } from './resendNotes'
 
 interface Props {
   cluster: Cluster
@@ -47,6 +47,7 @@ export function FailedInputs({ cluster, of, runs = [], target }: Props): ReactNo
       <td>
         {target ? <FailureReason of={one} /> : <RunError error={one.error} rejection={one.rejection} />}
         {[...new Set(runOf(one, runs)?.invalid)].map((text) => <div key={text} className="small">{withLabels(text)}</div>)}
+        {!target && !awaitsDecision(one) && <div className="small quiet">{deliveryNote(one, runs)}</div>}
         {!awaitsDecision(one) && resendNotes(one, runs).map((note) => <div key={note} className="small warn-text">{note}</div>)}
       </td>
       <td>

@@ -17,7 +17,7 @@ import { Actions } from './Actions'
 import { Detail } from './Detail'
 import { Drafts } from './Drafts'
 import './integrations.css'
-import { CountCells, countNames, IntegrationStatus, Mark, typeText } from './marks'
+import { CountCells, countNames, countOf, IntegrationStatus, Mark, runStateOf, typeText } from './marks'
 import { useIntegrations } from './queries'
 import { detailText } from './words'
 
@@ -53,7 +53,7 @@ const columns = (): SortedColumn<IntegrationSummary>[] => [
   { id: 'name', title: t('column.name'), value: (one) => one.name },
   { id: 'state', title: t('integrations.state'), value: integrationStateText },
   { id: 'last', title: t('integrations.last'), value: (one) => one.last && Date.parse(one.last.started) },
-  ...countNames.map((id): SortedColumn<IntegrationSummary> => ({ id, title: t(`integrations.${id}`), align: 'right', value: (one) => (one.outdated ? undefined : one.total[id]) })),
+  ...countNames.map((id): SortedColumn<IntegrationSummary> => ({ id, title: t(`integrations.${id}`), align: 'right', value: (one) => (one.outdated ? undefined : countOf(one.total, id)) })),
 ]
 
 function Table({ cluster, items }: { cluster: Cluster; items: IntegrationSummary[] }) {
@@ -82,7 +82,7 @@ function Row({ cluster, of }: { cluster: Cluster; of: IntegrationSummary }) {
         </div>
       </td>
       <td title={causeText(of.cause) ?? of.reason}><IntegrationStatus cluster={cluster} of={of} /></td>
-      <td className="integration-nowrap">{of.last ? <><Mark state={of.last.state} /><div className="quiet small"><Ago at={of.last.started} /></div></> : '–'}</td>
+      <td className="integration-nowrap">{of.last ? <><Mark state={runStateOf(of.last)} /><div className="quiet small"><Ago at={of.last.started} /></div></> : '–'}</td>
       <CountCells of={of.outdated ? undefined : of.total} />
       <td className="right"><Actions cluster={cluster} of={of} /></td>
     </tr>

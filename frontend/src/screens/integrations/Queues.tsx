@@ -56,7 +56,7 @@ function Row({ cluster, of, queue }: Props & { queue: IntegrationTargetQueue }) 
     mutationFn: (action: typeof verb) => (action === 'pause' ? api.pauseTargetQueue : api.resumeTargetQueue)(cluster.id, { name: of.name, queue: queue.name }, { headers: confirmed(cluster) }),
     onSuccess: (_, action) => notify(t(`integrations.queues.done.${action}`, { target })),
     onError: notifyFailure,
-    onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id, 'integrations'] }),
+    onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id] }),
   })
   return (
     <tr>

@@ -10,7 +10,7 @@ import { RejectionReason } from '../../shared/integrations/RejectionReason'
 import { Panel } from '../../shared/ui/Panel'
 import { Shown } from '../../shared/ui/states'
 import { useSettled } from '../../shared/ui/useSettled'
-import { number, t, time } from '../../text'
+import { number, optionalText, t, time } from '../../text'
 import { CorrectRecord } from '../../shared/records/CorrectRecord'
 import { editorAt, useRejected } from './queries'
 
@@ -23,7 +23,7 @@ export function Rejected({ cluster, of }: { cluster: Cluster; of: IntegrationSum
   const { items = [], next } = page.data ?? {}
   const ids = items.map((one) => one.id).filter((id) => checked.includes(id))
   const close = () => setDialog({})
-  const any = of.unresolved > 0 || search + after !== ''
+  const any = items.length > 0 || search + after !== ''
   const empty = of.failed ? 'integrations.records.onlyInputs' : 'integrations.records.empty'
   return (
     <Panel title={t('integrations.records')} actions={of.unresolved > 0 && <a href={groupsAt(cluster.id, of.service)}>{t('integrations.records.all', { n: of.unresolved })}</a>}>
@@ -78,7 +78,8 @@ function Table({ cluster, name, items, ids, onCheck, onCorrect }: TableProps) {
             <td>
               <RejectionReason cause={one.cause} reason={one.reason} />
               {one.count > 1 && <div className="quiet small">{t('integrations.records.group', { n: one.count })}</div>}
-              {one.held && <div className="warn-text small">{t('integrations.records.held')}</div>}
+              {one.closed && <div className="small"><strong>{optionalText(`integrations.records.closed.${one.closed}`)}</strong></div>}
+              {one.held && !one.closed && <div className="warn-text small">{t('integrations.records.held')}</div>}
               {one.delivered && <div className="quiet small">{t('integrations.records.delivered', { targets: one.delivered.join(', ') })}</div>}
               {one.missing?.some((path) => !path.startsWith('$responses.')) && may(cluster, 'developer') && <div><a href={editorAt(cluster.id, name, one.id)}>{t('integrations.changed.open')}</a></div>}
             </td>

@@ -5,7 +5,7 @@ import { RunError } from '../../shared/records/RunError'
 import { RunNotes } from '../../shared/records/RunNotes'
 import { traceAt } from '../../shared/router/behind'
 import { t, time, took } from '../../text'
-import { CountCells, CountHeads, Mark } from './marks'
+import { CountCells, CountHeads, Mark, runStateOf } from './marks'
 
 export function Runs({ cluster, runs }: { cluster: Cluster; runs: IntegrationRun[] }): ReactNode {
   if (runs.length === 0) return <p className="quiet">{t('integrations.runs.empty')}</p>
@@ -17,7 +17,7 @@ export function Runs({ cluster, runs }: { cluster: Cluster; runs: IntegrationRun
           <tr key={run.id}>
             <td className="integration-nowrap">{sees(cluster, 'support') ? <a href={traceAt(cluster.id, run.cid)}>{time(run.started)}</a> : time(run.started)}</td>
             <td>
-              <div className="row wrap"><Mark state={run.state} /> {run.file} <span className="quiet small">{took(Date.parse(run.updated) - Date.parse(run.started))}</span></div>
+              <div className="row wrap"><Mark state={runStateOf(run)} /> {run.file} <span className="quiet small">{took(Date.parse(run.updated) - Date.parse(run.started))}</span></div>
               {run.error && <div className="small"><RunError error={run.error} rejection={run.rejection} /></div>}
               <RunNotes run={run} />
             </td>

@@ -4,9 +4,13 @@ import type { IntegrationCounts, IntegrationEndpoint } from '../../api/types'
 import { number, optionalText, t } from '../../text'
 
 export { IntegrationStatus } from '../../shared/records/IntegrationStatus'
-export { Mark } from '../../shared/records/Mark'
+export { Mark, runStateOf } from '../../shared/records/Mark'
 
 export const countNames = ['read', 'written', 'skipped', 'rejected'] as const
+
+/** Records that a check has held for an approval do not count as rejected. */
+export const countOf = (counts: IntegrationCounts, name: (typeof countNames)[number]): number =>
+  name === 'rejected' ? Math.max(counts.rejected - (counts.asked ?? 0), 0) : counts[name]
 
 export const typeText = ({ type }: IntegrationEndpoint): string => optionalText(`integrations.type.${type}`) ?? type.toUpperCase()
 
@@ -15,5 +19,5 @@ export function CountHeads(): ReactNode {
 }
 
 export function CountCells({ of }: { of: IntegrationCounts | undefined }): ReactNode {
-  return countNames.map((name) => <td key={name} className="right integration-nowrap">{of ? number(of[name]) : '–'}</td>)
+  return countNames.map((name) => <td key={name} className="right integration-nowrap">{of ? number(countOf(of, name)) : '–'}</td>)
 }

@@ -14,3 +14,10 @@ export function resendNotes(input: Message, runs: IntegrationRun[]): string[] {
   const own = runOf(input, runs)
   return own?.counts.written ? [t('integrations.inputs.delivered', { n: own.counts.written })] : []
 }
+
+/** What the targets have of a failed input, unless `resendNotes` counts that. */
+export function deliveryNote(input: Message, runs: IntegrationRun[]): string | undefined {
+  const own = runOf(input, runs)
+  if (own?.counts.written) return undefined
+  return t(own?.untouched ? 'integrations.inputs.untouched' : 'integrations.inputs.maybeDelivered')
+}

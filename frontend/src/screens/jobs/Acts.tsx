@@ -42,7 +42,7 @@ function useAct<T>(cluster: Cluster, act: () => Promise<T>, done: (result: T) =>
     mutationFn: act,
     onSuccess: (result) => {
       done(result)
-      void queries.invalidateQueries({ queryKey: ['c', cluster.id, 'jobs'] })
+      void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
     },
   })
 }

@@ -31,7 +31,7 @@ const sentence = (text: string) => text.charAt(0).toUpperCase() + text.slice(1) 
 /** A pause of a job, or of all without a name, with the way out of it. */
 export function Paused({ cluster, name, pause }: { cluster: Cluster; name?: string; pause: Pause }) {
   const queries = useQueryClient()
-  const act = useMutation({ mutationFn: () => resume(cluster, name), onError: notifyFailure, onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id, 'jobs'] }) })
+  const act = useMutation({ mutationFn: () => resume(cluster, name), onError: notifyFailure, onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id] }) })
   return (
     <div className="box warn row wrap" role="status">
       <span className="grow">

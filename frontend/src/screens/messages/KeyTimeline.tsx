@@ -4,11 +4,12 @@ import type { Cluster, Message, Span, Timeline } from '../../api/types'
 import { transportLabel } from '../../shared/form/choices'
 import { LifeCycleMark } from '../../shared/messages/LifeCycle'
 import { failureText, OutcomeMark, titleOf } from '../../shared/messages/words'
-import { messagesAt, runAt, traceAt } from '../../shared/router/behind'
+import { keyAt, messagesAt, runAt, traceAt } from '../../shared/router/behind'
 import { Missing } from '../../shared/ui/Missing'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { Blank, Shown } from '../../shared/ui/states'
 import { t, timeAs, took } from '../../text'
+import { Deliveries, SimilarKeys } from './Deliveries'
 import { Gone } from './Gone'
 import { Keys } from './Keys'
 import { useKeyTimeline } from './queries'
@@ -28,12 +29,14 @@ export function KeyTimeline({ cluster, value }: { cluster: Cluster; value: strin
   )
 }
 
-function Steps({ cluster, timeline: { key, messages, calls, more, coverage, scope } }: { cluster: Cluster; timeline: Timeline }) {
+function Steps({ cluster, timeline: { key, messages, calls, more, coverage, scope, deliveries } }: { cluster: Cluster; timeline: Timeline }) {
   const empty = messages.length === 0
   return (
     <>
       <Missing coverage={coverage} />
       <Gone coverage={coverage} />
+      <SimilarKeys scope={scope} at={(other) => keyAt(cluster.id, other)} />
+      <Deliveries cluster={cluster} of={deliveries} />
       {more && <div className="box warn small" role="status">{t('businessKeys.omitted')}</div>}
       {empty && <Blank title={t('businessKeys.none')}><p className="quiet">{t('businessKeys.none.help')}</p><a href={traceAt(cluster.id, key)}>{t('businessKeys.asCid')}</a></Blank>}
       {!empty && (
@@ -68,7 +71,7 @@ function Step({ cluster, message, calls }: { cluster: Cluster; message: Message;
           </ul>
         )}
       </div>
-      <div><OutcomeMark outcome={message.outcome} status={message.status} records={message.records} /> {message.outcome !== 'done' && !message.batch && <div><LifeCycleMark message={message} /></div>}</div>
+      <div><OutcomeMark outcome={message.outcome} status={message.status} records={message.records} undelivered={message.undelivered} /> {message.outcome !== 'done' && !message.batch && <div><LifeCycleMark message={message} /></div>}</div>
     </li>
   )
 }

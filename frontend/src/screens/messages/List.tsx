@@ -12,6 +12,7 @@ import { href, replace } from '../../shared/router/router'
 import { Missing } from '../../shared/ui/Missing'
 import { Blank, Shown } from '../../shared/ui/states'
 import { number, t, time, timeAs, took } from '../../text'
+import { Deliveries, SimilarKeys } from './Deliveries'
 import { Gone } from './Gone'
 import { Discard } from '../../shared/messages/Discard'
 import { filterOf, isOpen, optionsOf, wantedOf } from '../../shared/messages/filter'
@@ -63,6 +64,8 @@ export function AllMessages({ cluster, query }: { cluster: Cluster; query: Recor
           <div className="filling">
             <Missing coverage={pages[0]?.coverage} />
             <Gone coverage={pages[0]?.coverage} />
+            <SimilarKeys scope={pages[0]?.scope} at={(key) => messagesAt(cluster.id, { ...filter, key })} />
+            <Deliveries cluster={cluster} of={pages[0]?.deliveries} />
             <Scope scope={pages[0]?.scope} empty={rows.length === 0 && !searching} />
             {searching && <Progress reached={pages.at(-1)?.reached} onStop={stop} />}
             <DataTable
@@ -132,7 +135,7 @@ function columnsOf(hasKeys: boolean): ShownColumn<Message>[] {
   const plain = (id: string, title: string, width: number, value: (row: Message) => string | number | undefined, standard = false): ShownColumn<Message> => ({ id, title, width, value, standard })
   return [
     { id: 'at', title: t('messages.at'), standard: true, width: 80, value: (row) => row.at, show: (row) => <time dateTime={row.at} title={row.at}>{clock(row.at)}</time> },
-    { id: 'outcome', title: t('messages.outcome'), width: 112, value: (row) => row.outcome, show: (row) => <OutcomeMark outcome={row.outcome} status={row.status} records={row.records} /> },
+    { id: 'outcome', title: t('messages.outcome'), width: 112, value: (row) => row.outcome, show: (row) => <OutcomeMark outcome={row.outcome} status={row.status} records={row.records} undelivered={row.undelivered} /> },
     { id: 'state', title: t('messages.status'), standard: true, width: 140, value: stateOf, show: (row) => <><StatusMark message={row} />{(row.attempts ?? 0) > 1 && !row.resolved && <span className="quiet" title={t('messages.attempts')}> ×{row.attempts}</span>}</> },
     { id: 'what', title: t('messages.what'), standard: true, least: 130, value: titleOf, show: (row) => <span className="message-title" title={titleOf(row)}>{titleOf(row)}<span className="quiet">{row.service}</span></span> },
     { id: 'keys', title: t('businessKeys.column'), standard: hasKeys, width: 112, value: keysText, show: (row) => <span className="message-title" title={keysText(row)}>{row.keys?.[0]?.value}<span className="quiet">{keyLabel(row.keys?.[0]?.name)}</span></span> },

@@ -27,6 +27,7 @@ import { t, took } from '../../text'
 import { Gone } from './Gone'
 import { Content } from './Content'
 import { CorrectDialog } from '../../shared/messages/Correct'
+import { DeliveryMark } from '../../shared/messages/DeliveryMark'
 import { Discard } from '../../shared/messages/Discard'
 import { Keys } from './Keys'
 import { Attempts, LifeCycleMark, needsAction, Resolved } from '../../shared/messages/LifeCycle'
@@ -100,7 +101,7 @@ function Known({ cluster, trace, message }: { cluster: Cluster; trace: Trace; me
       {runs.length > 0 && (
         <section>
           <h2>{t('trace.runs')}</h2>
-          <ul className="uses">{runs.map((one) => <li key={one.id}><a href={href(['c', cluster.id, 'jobs', one.job], { run: one.id })}>{one.job}</a> <span>{one.state}</span> <span className="bad-text">{one.reason}</span> <span className="quiet small"><Ago at={one.planned} /></span></li>)}</ul>
+          <ul className="uses">{runs.map((one) => <li key={one.id}><a href={href(['c', cluster.id, 'jobs', one.job], { run: one.id })}>{one.job}</a> <span>{one.state}</span> <span className={one.state === 'done' ? 'quiet' : 'bad-text'}>{one.reason}</span> <span className="quiet small"><Ago at={one.planned} /></span></li>)}</ul>
         </section>
       )}
     </>
@@ -136,7 +137,7 @@ function Others({ cluster, messages, chosen }: { cluster: Cluster; messages: rea
           {messages.map((one) => (
             <tr key={one.id} aria-current={one === chosen || undefined}>
               <td><a href={traceAt(cluster.id, one.cid, { message: one.id })}>{titleOf(one)}</a></td>
-              <td><OutcomeMark outcome={one.outcome} status={one.status} records={one.records} /></td><td className="right">{took(one.took_ms)}</td><td>{one.node}</td><td><At at={one.at} /></td>
+              <td><OutcomeMark outcome={one.outcome} status={one.status} records={one.records} undelivered={one.undelivered} /></td><td className="right">{took(one.took_ms)}</td><td>{one.node}</td><td><At at={one.at} /></td>
             </tr>
           ))}
         </tbody>
@@ -150,12 +151,13 @@ function Facts({ cluster, message: of }: { cluster: Cluster; message: Message })
   const definition = (kind: string, name: string) => <a href={href(['c', cluster.id, 'd', kind, name])}>{name}</a>
   return (
     <dl className="facts message-facts">
-      {fact(t('messages.outcome'), <><OutcomeMark outcome={of.outcome} status={of.status} records={of.records} /> {t('trace.within', { took: took(of.took_ms) })} {of.slow && <b className="warn-text">{t('messages.slow')}</b>} <LifeCycleMark message={of} /></>)}
+      {fact(t('messages.outcome'), <><OutcomeMark outcome={of.outcome} status={of.status} records={of.records} undelivered={of.undelivered} /> {t('trace.within', { took: took(of.took_ms) })} {of.slow && <b className="warn-text">{t('messages.slow')}</b>} <LifeCycleMark message={of} /></>)}
       {fact(t('messages.at'), <><At at={of.at} /> <span className="quiet"><Ago at={of.at} /></span></>)}
       {fact(t('column.node'), <a href={href(['c', cluster.id, 'nodes', of.node])}>{of.node}</a>)}
       {fact(t('messages.transport'), <>{transportLabel(of.transport)} {of.channel && definition('channel', of.channel)} {of.source && (of.transport === 'scheduler' ? <a href={href(['c', cluster.id, 'jobs', of.source])}>{of.source}</a> : <code>{of.source}</code>)} {!!of.attempt && of.attempt > 1 && t('trace.attempt', { n: of.attempt })}</>)}
       {of.service && fact(t('messages.service'), <><a href={href(['c', cluster.id, 'services', of.service])}>{of.service}</a> <Original text={of.version && `${t('service.hash')} ${of.version.slice(0, 12)}`} /></>)}
       {(of.keys || !!of.dropped_keys) && fact(t('businessKeys.title'), <Keys cluster={cluster} message={of} />)}
+      {of.targets && fact(t('integrations.targets'), of.targets.map(({ target, state }) => <div key={target}>{target} <DeliveryMark state={state} /></div>))}
       {(of.user || of.client) && fact(t('messages.user'), [of.user, of.client].filter(Boolean).join(', '))}
       {(of.bytes_in || of.bytes_out) && fact(t('balancer.bytes'), t('balancer.bytes.value', { received: of.bytes_in ?? 0, sent: of.bytes_out ?? 0 }))}
       {of.phases && of.phases.length > 0 && fact(t('trace.phases'), of.phases.map((one) => `${kindText(one.kind)}${one.name ? ' ' + one.name : ''} ${took(one.took_ms)}`).join(' · '))}

@@ -11,7 +11,8 @@ import { number, t } from '../../text'
 
 const shownRows = 5
 
-const isTroubled = ({ state, unresolved, failed = 0, last }: IntegrationSummary): number => Number(state === 'blocked' || last?.state === 'failed' || unresolved + failed > 0)
+const isTroubled = ({ state, unresolved, failed = 0, last, not_removed: withheld }: IntegrationSummary): number =>
+  Number(state === 'blocked' || (last?.state === 'failed' && !last.discarded) || withheld !== undefined || unresolved + failed > 0)
 
 export default function Integrations({ cluster }: { cluster: Cluster }): ReactNode {
   const { data, isError } = useKnownIntegrations(cluster.id)
@@ -24,7 +25,7 @@ export default function Integrations({ cluster }: { cluster: Cluster }): ReactNo
         <thead>
           <tr>
             <th>{t('column.name')}</th><th>{t('integrations.state')}</th><th>{t('integrations.last')}</th>
-            <th className="right">{t('integrations.written')}</th><th className="right">{t('integrations.records')}</th>
+            <th className="right">{t('integrations.written.last')}</th><th className="right">{t('integrations.records')}</th>
           </tr>
         </thead>
         <tbody>
@@ -45,7 +46,7 @@ function Cells({ cluster, of }: { cluster: Cluster; of: IntegrationSummary }): R
     <>
       <td><IntegrationStatus cluster={cluster} of={of} /></td>
       <td><Ago at={of.last?.started} /></td>
-      <td className="right">{number(of.total.written)}</td>
+      <td className="right">{of.last ? number(of.last.counts.written) : '–'}</td>
       <td className="right">{number(of.unresolved)}</td>
     </>
   )

@@ -6,6 +6,7 @@ import { may } from '../../api/role'
 import type { OnceRecord, TodoRecord } from '../../api/types'
 import { errorText, failureSummary } from '../../shared/messages/cause'
 import { fixAt } from '../../shared/messages/fix'
+import { KeyLinks } from '../../shared/messages/KeyLinks'
 import { businessKeys, decisionLabel, operation } from '../../shared/outcomes/labels'
 import { RejectionReason } from '../../shared/integrations/RejectionReason'
 import { editorAt, messagesAt, traceAt } from '../../shared/router/behind'
@@ -45,9 +46,9 @@ export function Outcomes({ cluster, item, start, acts }: ItemProps): ReactNode {
 
 export function Records({ cluster, item, start, acts }: ItemProps): ReactNode {
   const orphaned = useOrphanedRecords(cluster, item)
-  const entry = ({ id, file, line, reason, cause, held }: TodoRecord): ReactNode => (
+  const entry = ({ id, file, line, reason, cause, held, keys }: TodoRecord): ReactNode => (
     <li key={id}>
-      <div className="grow"><RejectionReason cause={cause} reason={reason} /><div className="small quiet">{[file, t('todo.line', { n: line }), held && t('resend.held', { n: 1 })].filter(Boolean).join(' · ')}</div></div>
+      <div className="grow">{keys && <div className="row wrap"><KeyLinks cluster={cluster} keys={keys} /></div>}<RejectionReason cause={cause} reason={reason} /><div className="small quiet">{[file, t('todo.line', { n: line }), held && t('resend.held', { n: 1 })].filter(Boolean).join(' · ')}</div></div>
       {acts && <Button {...(!orphaned && { variant: 'subtle', color: 'gray' })} onClick={() => start({ type: 'discard', cluster, selection: { ids: [id] } })}>{t('messages.discard')}</Button>}
       {acts && !orphaned && <Button onClick={() => start({ type: 'record', cluster, integration: item.subject, id, file })}>{t('correct.open')}</Button>}
     </li>
@@ -83,14 +84,22 @@ export function FailedMessages({ cluster, item, start, acts }: ItemProps): React
   const fix = action === 'fix' && !orphaned && fixAt(cluster, services?.find((one) => one.name === failure.source_service), sample.place, cause)
   const corrects = action === 'correct'
   const translated = failureSummary(sample)
+  const missingResult = (record: OnceRecord): ReactNode => (
+    <li key={record.key}>
+      <code className="operation grow">{operation(record)}</code>
+      {acts && <Button onClick={() => start({ type: 'outcome', cluster, record, verb: 'settle' })}>{decisionLabel(record, 'settle')}</Button>}
+    </li>
+  )
   return (
     <>
       <p><a href={traceAt(cluster.id, next.cid, { message: next.id })}>{translated ?? (errorText(item.detail) || t('failures.status', { status: String(sample.status) }))}</a></p>
+      {failure.keys && <p className="row wrap"><KeyLinks cluster={cluster} keys={failure.keys} /></p>}
       {translated && <Original text={item.detail} />}
+      {item.outcomes && <Entries total={item.outcomes.length}>{item.outcomes.map(missingResult)}</Entries>}
       <div className="row wrap end">
         <LinkButton to={messagesAt(cluster.id, { cause })}>{t('health.action.failures')}</LinkButton>
         {acts && <Button variant="default" onClick={() => start({ type: 'discard', cluster, selection })}>{t('messages.discard')}</Button>}
-        {acts && action !== 'discard' && <Button variant={fix || corrects || orphaned ? 'default' : 'filled'} onClick={() => start({ type: 'resend', cluster, selection })}>{t('messages.send')}</Button>}
+        {acts && action !== 'discard' && <Button variant={fix || corrects || orphaned || item.outcomes ? 'default' : 'filled'} onClick={() => start({ type: 'resend', cluster, selection })}>{t('messages.send')}</Button>}
         {acts && corrects && <Button onClick={() => start({ type: 'correct', cluster, id: next.id })}>{t('correct.open')}</Button>}
         {fix && <LinkButton primary to={fix}>{t('fix.open')}</LinkButton>}
         {orphaned && <LinkButton primary to={href(['c', cluster.id, 'history'])}>{t('place.history')}</LinkButton>}

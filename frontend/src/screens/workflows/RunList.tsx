@@ -13,7 +13,7 @@ import { t } from '../../text'
 import { ActionDialog, FilterActionDialog } from '../../shared/workflows/ActionDialog'
 import { offered, permitted, retryingStep, type Verb } from '../../shared/workflows/actions'
 import { isOpen } from '../../shared/workflows/filter'
-import { currentStepLabel, reasonLabel, RunState, stateLabel } from '../../shared/workflows/labels'
+import { currentStepLabel, reasonLabel, RunState, shownState, stateLabel } from '../../shared/workflows/labels'
 import { useRuns } from '../../shared/workflows/queries'
 
 const rowID = (run: WorkflowRun) => `${run.workflow}/${run.id}`
@@ -103,7 +103,7 @@ function columnsOf(): ShownColumn<WorkflowRun>[] {
   return [
     text('id', t('workflows.run'), 112, (run) => run.id),
     text('workflow', t('workflows.workflow'), 104, (run) => run.workflow),
-    { id: 'state', title: t('workflows.state'), standard: true, width: 116, value: (run) => stateLabel(run.state), show: (run) => <RunState run={run} /> },
+    { id: 'state', title: t('workflows.state'), standard: true, width: 116, value: (run) => stateLabel(shownState(run)), show: (run) => <RunState run={run} /> },
     text('step', t('workflows.currentStep'), 135, (run) => currentStepLabel(run.step)),
     { id: 'note', title: t('workflows.note'), standard: true, least: 180, value: (run) => run.reason ?? run.due, show: (run) => <Note run={run} /> },
     { id: 'started', title: t('outcomes.column.started'), standard: true, width: 88, value: (run) => run.started, show: (run) => <Ago at={run.started} /> },

@@ -10,7 +10,7 @@ import { decisionOf, isApproval, lookOf } from '../../shared/workflows/responses
 import { optionalText, t } from '../../text'
 import type { Intent } from '../../shared/workflows/ActionDialog'
 import { type Draft, isRetryable, mayHaveHappened, needsDecision, offered, retryingStep } from '../../shared/workflows/actions'
-import { reasonLabel, spaced, stateLabel, stepLabel } from '../../shared/workflows/labels'
+import { reasonLabel, spaced, shownState, stateLabel, stepLabel } from '../../shared/workflows/labels'
 import { RunError } from './RunError'
 import { Value } from './Timeline'
 
@@ -26,7 +26,7 @@ export function Status(props: Props) {
     <div className="run-status">
       {overdue && <div className="box warn" role="status"><strong>{stateLabel('overdue')}</strong><p>{t('workflows.overdue.help')}</p><Act {...props} preset={{ verb: 'retry' }} /></div>}
       {warning && <div className="box warn" role="status"><ServerText text={warning} /></div>}
-      {error && <div className="box"><strong>{undoing ? t('workflows.undoing') : stateLabel(state)}</strong><div className="remedy"><RunError of={error} /></div></div>}
+      {error && <div className="box"><strong>{undoing ? t('workflows.undoing') : stateLabel(shownState(props.run))}</strong><div className="remedy"><RunError of={error} /></div></div>}
       {reason === 'closed' && <div className="box"><strong>{reasonLabel(reason)}</strong><p>{t('workflows.closed.help')}</p></div>}
       {movedTo && <div className="box"><strong>{reasonLabel('moved')}</strong><p><a href={runAt(props.cluster.id, movedTo, id)}>{t('workflows.movedTo', { name: movedTo })}</a></p></div>}
       {state === 'waiting' && <Waiting {...props} />}

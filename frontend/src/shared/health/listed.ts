@@ -22,6 +22,8 @@ const isStoppedQueue = ({ condition, name }: Subject, items: readonly TodoItem[]
 
 export const isListed = (finding: Finding, items: readonly TodoItem[]): boolean => itemsFor(finding, items).length > 0 || isStoppedQueue(finding, items)
 
+export const hasRejectedRecords = (finding: Subject, items: readonly TodoItem[]): boolean => itemsFor(finding, items).some(({ kind }) => kind === 'rejected_records')
+
 /** The item of an integration's rejected records, if they are all that a finding counts. */
 export const rejectedRecordsOf = (finding: Subject, items: readonly TodoItem[]): TodoItem | undefined =>
   itemsFor(finding, items).find(({ kind, count }) => kind === 'rejected_records' && count >= (finding.value ?? 0))

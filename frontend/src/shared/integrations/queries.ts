@@ -35,6 +35,6 @@ export function useControl(cluster: Cluster, name: string): UseMutationResult<un
     mutationFn: (verb: Verb) => controls[verb](cluster.id, { name }, { headers: verb === 'pause' ? confirmed(cluster) : {} }),
     onSuccess: (_, verb) => notify(t(`integrations.done.${verb}`, { name })),
     onError: notifyFailure,
-    onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id, 'integrations'] }),
+    onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id] }),
   })
 }

@@ -14,6 +14,9 @@ const states: Readonly<Record<string, { tone: Tone; text: Key }>> = {
   retried: { tone: 'ok', text: 'messages.retried' },
   discarded: { tone: 'stopped', text: 'messages.discarded' },
   purged: { tone: 'stopped', text: 'messages.purged' },
+  approval: { tone: 'waiting', text: 'businessKeys.delivery.approval' },
+  declined: { tone: 'stopped', text: 'businessKeys.delivery.declined' },
+  superseded: { tone: 'stopped', text: 'messages.superseded' },
 }
 
 /** The state, or for a resolved message how it was resolved. */
@@ -30,13 +33,13 @@ export function LifeCycleMark({ message }: { message: Message }) {
 }
 
 /** The state of a message that needs or needed action, and otherwise its outcome. */
-export const StatusMark = ({ message }: { message: Message }) => (states[stateOf(message)] ? <LifeCycleMark message={message} /> : <OutcomeMark outcome={message.outcome} records={message.records} status={message.transport === 'file' ? undefined : message.status} />)
+export const StatusMark = ({ message }: { message: Message }) => (states[stateOf(message)] ? <LifeCycleMark message={message} /> : <OutcomeMark outcome={message.outcome} records={message.records} undelivered={message.undelivered} status={message.transport === 'file' ? undefined : message.status} />)
 
 export function Resolved({ cluster, message: { resolution, cid } }: { cluster: Cluster; message: Message }) {
   if (!resolution) return null
   const how = states[resolution.how]
   return (
-    <div className={'box resolution ' + (resolution.how === 'discarded' || resolution.how === 'purged' ? '' : 'good')} role="status">
+    <div className={'box resolution ' + (how?.tone === 'ok' ? 'good' : '')} role="status">
       <strong>{how ? t(how.text) : resolution.how}</strong> {resolution.by && t('messages.by', { name: resolution.by })} {resolution.at && <>· <At at={resolution.at} /></>}
       {resolution.cid && resolution.cid !== cid && <div><a href={traceAt(cluster.id, resolution.cid)}>{t(resolution.how === 'resent' ? 'trace.toResend' : 'trace.toAttempt')}</a></div>}
     </div>

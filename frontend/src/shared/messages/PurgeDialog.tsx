@@ -18,7 +18,7 @@ export function PurgeDialog({ cluster, of, onClose }: { cluster: Cluster; of: Su
       notify(t('queues.purged', { n: messages }))
       onClose()
     },
-    onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id, 'todo'] }),
+    onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id] }),
   })
   return (
     <Confirm

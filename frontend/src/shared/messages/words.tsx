@@ -3,6 +3,7 @@ import type { Message } from '../../api/types'
 import { type Key, t } from '../../text'
 import { runLabel } from '../ui/recorded'
 import { StatusBadge, type Tone } from '../ui/Status'
+import { DeliveryMark } from './DeliveryMark'
 import './messages.css'
 
 const tones: Readonly<Record<string, Tone>> = { done: 'ok', failed: 'critical', refused: 'warning', held: 'warning', skipped: 'stopped', waiting: 'waiting', processing: 'running' }
@@ -18,8 +19,16 @@ const recordOutcomes: Readonly<Record<string, Key>> = {
   written: 'businessKeys.records.written', skipped: 'businessKeys.records.skipped', rejected: 'businessKeys.records.rejected', unprocessed: 'businessKeys.records.unprocessed',
 }
 
-/** `records` is the outcome of an entry that stands for records of an integration. */
-export const OutcomeMark = ({ outcome, status, records = '' }: { outcome: string; status?: number | undefined; records?: string | undefined }) => (
+interface OutcomeProps {
+  outcome: string
+  status?: number | undefined
+  /** The outcome of an entry that stands for records of an integration. */
+  records?: string | undefined
+  /** The state at a target whose queue has not delivered it, which replaces the outcome. */
+  undelivered?: string | undefined
+}
+
+export const OutcomeMark = ({ outcome, status, records = '', undelivered }: OutcomeProps) => (undelivered ? <DeliveryMark state={undelivered} /> :
   <span className="outcome" data-outcome={outcome}><StatusBadge tone={tones[outcome] ?? 'unknown'} label={recordOutcomes[records] ? t(recordOutcomes[records]) : outcomeText(outcome)} />{status ? <span className="quiet"> {status}</span> : null}</span>
 )
 

@@ -1,9 +1,9 @@
 import type { ReactNode } from 'react'
-import { CauseCode, type IntegrationSummary } from '../../api/types'
+import { CauseCode, type IntegrationRun, type IntegrationSummary } from '../../api/types'
 import { optionalText, t } from '../../text'
 import { StatusBadge, type Tone, toneText } from '../ui/Status'
 
-const tones: Readonly<Record<string, Tone>> = { active: 'ok', done: 'ok', running: 'running', paused: 'paused', blocked: 'critical', failed: 'critical', interrupted: 'warning' }
+const tones: Readonly<Record<string, Tone>> = { active: 'ok', done: 'ok', running: 'running', paused: 'paused', blocked: 'critical', failed: 'critical', interrupted: 'warning', notRemoved: 'warning' }
 
 const stateText = (state: string): string => optionalText(`integrations.state.${state}`) ?? state
 
@@ -12,14 +12,21 @@ export function Mark({ state }: { state: string }): ReactNode {
   return <StatusBadge tone={tones[state] ?? 'stopped'} label={stateText(state)} />
 }
 
-type Condition = Pick<IntegrationSummary, 'state' | 'cause' | 'missing' | 'failed' | 'unresolved' | 'model_error' | 'last' | 'waiting' | 'queues'>
+/** A failure that was discarded needs no attention, and a mirror that could not compare its table does. */
+export function runStateOf({ state, discarded, not_removed: withheld }: IntegrationRun): string {
+  if (discarded) return 'discarded'
+  return state === 'done' && withheld && !['sample', 'correction'].includes(withheld.reason) ? 'notRemoved' : state
+}
+
+type Condition = Pick<IntegrationSummary, 'state' | 'cause' | 'missing' | 'failed' | 'unresolved' | 'model_error' | 'last' | 'waiting' | 'queues' | 'not_removed'>
 
 /** An active integration is healthy only if its last run has not failed, and none of its input awaits a person. */
-function problemOf({ state, missing, failed, unresolved, model_error: invalid, last, queues = [] }: Condition): Tone | undefined {
+function problemOf({ state, missing, failed, unresolved, model_error: invalid, last, queues = [], not_removed: withheld }: Condition): Tone | undefined {
   if (state !== 'active') return undefined
   if (missing || failed || queues.some((one) => one.state === 'stopped' || one.state === 'missing')) return 'critical'
   if (queues.some((one) => one.state !== 'active' || one.rejected > 0)) return 'warning'
-  return unresolved > 0 || invalid || last?.state === 'failed' ? 'warning' : undefined
+  const hasFailed = last?.state === 'failed' && !last.discarded
+  return unresolved > 0 || invalid || withheld || hasFailed ? 'warning' : undefined
 }
 
 /** The server reports an integration that the cluster's pause holds as blocked. */

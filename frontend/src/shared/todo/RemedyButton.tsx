@@ -21,7 +21,7 @@ export function RemedyButton({ todo: { cluster, items }, message, remedy, start 
   const own = itemsOf(items, message.service ?? '')
   const find = (kind: string) => own.find((one) => one.kind === kind)
   if (remedy === 'settle') {
-    const to = find('outcome') ? todoAt(cluster.id, message.service) : href(['c', cluster.id, 'outcomes'])
+    const to = own.some((one) => one.outcomes) ? todoAt(cluster.id, message.service) : href(['c', cluster.id, 'outcomes'])
     return <Button component="a" href={to}>{t('todo.action.settle')}</Button>
   }
   const changed = find('changed_input')

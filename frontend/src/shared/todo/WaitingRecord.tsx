@@ -10,9 +10,9 @@ import type { Task } from './task'
 interface Props {
   cluster: Cluster
   integration: string
-  record: TodoRecord
+  record: Omit<TodoRecord, 'keys'>
   /** The records that are shown, including this one. */
-  listed: readonly TodoRecord[]
+  listed: readonly Omit<TodoRecord, 'keys'>[]
   showsAge: boolean
   start: (task: Task) => void
 }

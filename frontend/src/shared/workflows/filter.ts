@@ -4,7 +4,7 @@ import type { Words } from '../router/actions'
 import type { RunFilter } from '../router/behind'
 
 export const filterFields = ['workflow', 'state', 'step', 'reason', 'q'] as const
-export const reasons = ['unknown_outcome', 'step_failed', 'undo_failed', 'not_deterministic', 'code_failed', 'too_large', 'approval', 'not_started', 'closed', 'moved', 'child'] as const
+export const reasons = ['unknown_outcome', 'step_failed', 'undo_failed', 'not_deterministic', 'code_failed', 'too_large', 'approval', 'not_started', 'closed', 'declined', 'moved', 'child'] as const
 
 const openStates = ['running', 'waiting', 'parked', 'paused']
 const states = ['open', ...openStates, 'overdue', 'done', 'failed', 'cancelled']
@@ -16,13 +16,13 @@ export interface Facet {
   runs: number
 }
 
-/** Overdue runs are not counted by step. */
+/** Overdue runs are not counted by step, and declined ones not as failed. */
 function count(workflows: readonly Workflow[], state?: string, step?: string): number {
   if (state === 'overdue') return step ? 0 : workflows.reduce((sum, one) => sum + one.overdue, 0)
   return workflows.flatMap((one) => one.counts)
     .filter((one) => !state || (state === 'open' ? isOpen(one.state) : one.state === state))
     .filter((one) => !step || one.step === step)
-    .reduce((sum, one) => sum + one.runs, 0)
+    .reduce((sum, one) => sum + one.runs - (state === 'failed' ? one.declined ?? 0 : 0), 0)
 }
 
 /** Each level counts within the choices above it. A chosen value remains without runs, so that it can be cleared. */

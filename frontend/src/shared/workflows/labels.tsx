@@ -18,4 +18,7 @@ export const currentStepLabel = (step = ''): string => (isApproval(step.split(/,
 
 export const stepLabel = ({ kind, name = '' }: WorkflowEvent): string => t(kind === 'undo' ? 'workflows.event.undo' : 'workflows.event.step', { name })
 
-export const RunState = ({ run }: { run: Pick<WorkflowRun, 'state'> }) => <StatusBadge tone={tones[run.state] ?? 'stopped'} label={stateLabel(run.state)} code={run.state} />
+/** A run whose approval was declined has the state failed, but is no failure. */
+export const shownState = ({ state, reason }: { state: string; reason?: string | undefined }): string => (reason === 'declined' ? reason : state)
+
+export const RunState = ({ run }: { run: Pick<WorkflowRun, 'state' | 'reason'> }) => <StatusBadge tone={tones[shownState(run)] ?? 'stopped'} label={stateLabel(shownState(run))} code={shownState(run)} />

@@ -9,7 +9,7 @@ export const checks = {
   'approval.asked': 'Der Datensatz braucht eine weitere Freigabe.',
   'approval.corrected': 'Der Datensatz wartet auf eine Freigabe.',
   'approval.decline': 'Ablehnen',
-  'approval.decline.help': 'Der Datensatz wird nicht zugestellt. Er bleibt unter den abgelehnten Datensätzen, bis Sie ihn korrigieren oder verwerfen.',
+  'approval.decline.help': 'Der Datensatz wird nicht zugestellt; es ist nichts weiter zu tun. Die Integration listet ihn 90 Tage lang auf, und erneutes Senden fragt wieder nach.',
   'approval.decline.title': 'Diesen Datensatz ablehnen?',
   'approval.done': 'Der Datensatz ist freigegeben und zugestellt.',
   'approval.equal': 'Ein gleicher Datensatz wartet ebenfalls. Wurde er versehentlich doppelt gesendet, geben Sie nur einen frei.',

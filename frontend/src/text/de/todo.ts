@@ -50,6 +50,7 @@ export const todo = {
   'todo.help.join_request': 'Stimmen Sie nur zu, wenn der Host denselben Code zeigt.',
   'todo.help.mapper_code': 'Der frühere Mapper hat diese Integration generiert. Sie kann falsche Werte speichern und zählt keine Datensätze. Klären Sie ihre fehlgeschlagenen Dateien und speichern Sie sie dann im Editor, der zuerst die Unterschiede zeigt.',
   'todo.help.noRerun': 'Sie können nicht erneut starten. Erledigen Sie die Arbeit manuell und schließen Sie dann die Läufe.',
+  'todo.help.no_result': 'Der Vorgang wurde als erfolgt vermerkt, aber ohne das Ergebnis, das der Dienst braucht. Geben Sie dieses Ergebnis ein; die Nachricht wird dann erneut gesendet.',
   'todo.help.notDeployed': 'Der Workflow ist nicht mehr bereitgestellt. Wurde er umbenannt, migrieren Sie die Läufe zum neuen Namen. Andernfalls beenden Sie sie.',
   'todo.help.not_removed': 'Die Datensätze der Eingabe sind geschrieben, aber die Tabelle kann Zeilen enthalten, die in der Quelle fehlen. Die nächste vollständige Eingabe entfernt sie und erledigt diese Aufgabe.',
   'todo.help.orphaned': 'Der Kanal wurde gelöscht. Stellen Sie ihn aus dem Verlauf wieder her und senden Sie erneut, oder verwerfen Sie die Nachrichten.',

@@ -8,7 +8,7 @@ export const checks = {
   'approval.asked': 'The record needs another approval.',
   'approval.corrected': 'The record waits for an approval.',
   'approval.decline': 'Decline',
-  'approval.decline.help': 'The record is not delivered. It stays among the rejected records until you correct or discard it.',
+  'approval.decline.help': 'The record is not delivered, and needs no further action. The integration lists it for 90 days, and a resend asks again.',
   'approval.decline.title': 'Decline this record?',
   'approval.done': 'The record is approved and delivered.',
   'approval.equal': 'An equal record waits too. If it was sent twice by mistake, approve only one.',

@@ -49,6 +49,7 @@ export const todo = {
   'todo.help.join_request': 'Approve only if the host shows the same code.',
   'todo.help.mapper_code': 'The former mapper generated this integration. It can store wrong values, and counts no records. Resolve its failed files, and then save it in the editor, which shows the differences first.',
   'todo.help.noRerun': 'They cannot start again. Complete their work manually, then close them.',
+  'todo.help.no_result': 'The operation was recorded as having happened, but without the result that the service needs. Enter that result, and the message is resent.',
   'todo.help.notDeployed': 'The workflow is no longer deployed. If it was renamed, migrate the runs to its new name. Otherwise, end them.',
   'todo.help.not_removed': 'The input’s records are written, but the table may have rows that its source lacks. The next complete input removes them, and ends this item.',
   'todo.help.orphaned': 'Their channel was deleted. Restore it from the history and resend, or discard them.',

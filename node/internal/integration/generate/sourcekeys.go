@@ -33,6 +33,7 @@ func (g *generator) setSourceKeys(t *target, o *pipeline.Target) {
 		return
 	}
 	g.setChangedKey(t, o)
+	g.setRowKeys(t, o)
 	key := slices.DeleteFunc(slices.Clone(t.fields), func(f field) bool {
 		return !f.isMapped() || !slices.Contains(t.SQL.Key, f.path[0].Name) || keyRemedy(f) == ""
 	})
@@ -50,6 +51,20 @@ func (g *generator) setSourceKeys(t *target, o *pipeline.Target) {
 		Columns: mapped(key, func(f field) string { return f.path[0].Name }),
 		Remedy:  strings.Join(mapped(key, keyRemedy), ", or "),
 		Read:    expr.Func[[]any](values),
+	}
+}
+
+// setRowKeys lets a run find the row of a rejected record, if each column of the key copies a field of the source.
+func (g *generator) setRowKeys(t *target, o *pipeline.Target) {
+	if t.SQL.Mode == "replace" || t.Each != "" || g.grouped {
+		return
+	}
+	key := slices.DeleteFunc(slices.Clone(t.fields), func(f field) bool { return !f.isMapped() || !slices.Contains(t.SQL.Key, f.path[0].Name) })
+	isComputed := func(f field) bool {
+		return f.Value.From == "" || strings.HasPrefix(f.Value.From, "$") || f.Value.Dictionary != nil
+	}
+	if len(key) > 0 && len(key) == len(t.SQL.Key) && !slices.ContainsFunc(key, isComputed) {
+		o.RowKeys, _ = g.keysFunction(t, key, nil)
 	}
 }
 

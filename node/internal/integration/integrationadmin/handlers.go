@@ -29,12 +29,14 @@ type Ledger interface {
 	Rejected(ctx context.Context, q ledger.RejectedQuery) (integrationapi.RejectedRecords, error)
 	Input(ctx context.Context, integration, id string, permission content.Permission) (ledger.Input, error)
 	Forget(ctx context.Context, integration string, revision int64) error
+	Removals(ctx context.Context, p content.Permission) (map[string]integrationapi.Removal, map[string]integrationapi.WithheldRemoval, error)
 	Memory() *memory.Store
 }
 
 // Messages is the message log of all nodes.
 type Messages interface {
 	Content(ctx context.Context, id string, permission content.Permission) (messageapi.MessageContent, error)
+	Discarded(ctx context.Context, cids []string) map[string]bool
 }
 
 // Handlers has what the operations need.

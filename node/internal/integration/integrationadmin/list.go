@@ -1,10 +1,13 @@
 package integrationadmin
 
 import (
+	"cmp"
+	"context"
 	"slices"
 	"sync"
 
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/internal/content"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/integration/inventory"
 	"signalbox.internal/node/wire"
@@ -75,6 +78,7 @@ func (h Handlers) summarizeIntegrations(c *endpoint.Call, snap *odb.Snapshot, al
 	activities, err := h.Ledger.Activities(c.Context())
 	unresolved := h.Ledger.Unresolved(c.Context())
 	connections := sync.OnceValue(func() []connectionapi.Connection { return h.Connections(c.Context(), true) })
+	var lastRuns []*integrationapi.Run
 	for _, in := range all {
 		s, activity := in.Summary(status), activities[in.Name]
 		s.Total, s.Unresolved, s.AwaitingApproval = activity.Total, activity.Unresolved, activity.AwaitingApproval
@@ -83,6 +87,7 @@ func (h Handlers) summarizeIntegrations(c *endpoint.Call, snap *odb.Snapshot, al
 		if len(activity.Runs) > 0 {
 			last := activity.Runs[0]
 			last.Error, last.Invalid, last.Rejection, s.Last = "", nil, nil, &last // they can quote data
+			lastRuns = append(lastRuns, &last)
 		}
 		if slices.ContainsFunc(activity.Runs, isRunning) {
 			s.Waiting = inventory.WaitOf(in.Connections(), connections())
@@ -92,7 +97,21 @@ func (h Handlers) summarizeIntegrations(c *endpoint.Call, snap *odb.Snapshot, al
 		}
 		items = append(items, s)
 	}
-	return items, err
+	h.markDiscarded(c.Context(), lastRuns)
+	return items, cmp.Or(err, h.addWithheldRemovals(c.Context(), items))
+}
+
+func (h Handlers) addWithheldRemovals(ctx context.Context, items []integrationapi.Summary) error {
+	if !slices.ContainsFunc(items, func(s integrationapi.Summary) bool { return s.Mirrors }) {
+		return nil
+	}
+	_, withheld, err := h.Ledger.Removals(ctx, content.Permission{})
+	for i, s := range items {
+		if notice, found := withheld[s.Service]; found {
+			items[i].NotRemoved = &notice.Why
+		}
+	}
+	return err
 }
 
 func isRunning(r integrationapi.Run) bool { return r.State == integrationapi.RunRunning }

@@ -1,6 +1,8 @@
 package integrationadmin
 
 import (
+	"context"
+
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/runtime/pipeline/ledger"
@@ -12,12 +14,29 @@ func (h Handlers) listIntegrationRuns(c *endpoint.Call, in wire.Name) (integrati
 	all, err := h.Ledger.Activities(c.Context())
 	activity := all[in.Name]
 	activity.Runs = append([]integrationapi.Run{}, activity.Runs...)
+	var runs []*integrationapi.Run
 	for i, r := range activity.Runs {
+		runs = append(runs, &activity.Runs[i])
 		if r.Error != "" && !c.SeesServiceErrors() {
 			activity.Runs[i].Error, activity.Runs[i].Invalid, activity.Runs[i].Rejection = health.Withheld, nil, nil
 		}
 	}
+	h.markDiscarded(c.Context(), runs)
 	return activity, err
+}
+
+// markDiscarded derives [integrationapi.Run.Discarded] from the message log.
+func (h Handlers) markDiscarded(ctx context.Context, runs []*integrationapi.Run) {
+	var cids []string
+	for _, r := range runs {
+		if r.State == integrationapi.RunFailed {
+			cids = append(cids, r.CID)
+		}
+	}
+	discarded := h.Messages.Discarded(ctx, cids)
+	for _, r := range runs {
+		r.Discarded = r.State == integrationapi.RunFailed && discarded[r.CID]
+	}
 }
 
 func (h Handlers) listRejectedRecords(c *endpoint.Call, in integrationapi.ListRejectedRecordsInput) (integrationapi.RejectedRecords, error) {

@@ -32,12 +32,17 @@ func (t Target) QueueID() string {
 // QueueService returns the name that the topic, the channel and the service of a target's queue share.
 func QueueService(integration string, t Target) string { return integration + queueInfix + t.QueueID() }
 
+// SplitQueueService is the inverse of [QueueService]. It reports false for any other service.
+func SplitQueueService(service string) (integration, queue string, ok bool) {
+	return strings.CutLast(service, queueInfix)
+}
+
 // QueueOf returns the [Target.QueueID] of a generated queue's channel, or "" for any other channel. The channel can
 // have been renamed.
 func QueueOf(spec *odb.ChannelSpec) string {
-	i := strings.LastIndex(spec.Service, queueInfix)
-	if i < 0 || spec.Transport != odb.TransportTopic || spec.Topic.Name != spec.Service {
+	_, queue, ok := SplitQueueService(spec.Service)
+	if !ok || spec.Transport != odb.TransportTopic || spec.Topic.Name != spec.Service {
 		return ""
 	}
-	return spec.Service[i+len(queueInfix):]
+	return queue
 }

@@ -16,7 +16,7 @@ const ConditionWorkflowFailed = "workflow_failed"
 // reusePerFailedRun is how long each failed run, including closed ones, delays the next count.
 const reusePerFailedRun = 200 * time.Microsecond
 
-// failedRunFacts counts the failed runs that are neither closed nor reported to a parent.
+// failedRunFacts counts the failed runs that are neither closed, declined nor reported to a parent.
 type failedRunFacts struct {
 	byWorkflow map[string]int64
 	unreadable bool

@@ -89,6 +89,7 @@ type Monitor struct {
 
 	mu      sync.Mutex
 	last    *result
+	changed time.Time     // see [Monitor.NoteChange]
 	pending chan struct{} // closed when the requested evaluation has finished; nil if there is none
 }
 
@@ -99,6 +100,7 @@ type result struct {
 	reports   map[string]datedReport // the latest of each node, by ID
 	witnesses map[string][]string
 	revision  int64
+	started   time.Time
 	at        time.Time
 }
 
@@ -135,7 +137,9 @@ func (m *Monitor) Run(ctx context.Context) error {
 		case <-tick.C:
 			m.sample(enabledRules(m.cfg.Snapshot()), m.cfg.Outgoings.Health())
 		case <-m.wake:
+			started := time.Now()
 			r := m.evaluate(ctx)
+			r.started = started
 			m.mu.Lock()
 			if ctx.Err() == nil { // otherwise the nodes only seem to be unreachable
 				m.last = r
@@ -152,15 +156,25 @@ func (m *Monitor) Run(ctx context.Context) error {
 // findings with every condition unchecked.
 func (m *Monitor) Check(ctx context.Context) healthapi.ClusterHealth { return m.check(ctx, cacheFor) }
 
+// NoteChange prevents the reuse of earlier evaluations, so that the next check reflects a repair.
+func (m *Monitor) NoteChange() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.changed = time.Now()
+}
+
 func (m *Monitor) check(ctx context.Context, maxAge time.Duration) healthapi.ClusterHealth {
 	ctx, cancel := context.WithTimeout(ctx, 2*timeout+cacheFor) // an evaluation in progress may be of an earlier revision
 	defer cancel()
+	m.mu.Lock()
+	changed := m.changed
+	m.mu.Unlock()
 	start, snap := time.Now(), m.cfg.Snapshot()
 	if snap == nil {
 		return unchecked(nil)
 	}
 	for {
-		last, done := m.request(start.Add(-maxAge), snap.Revision())
+		last, done := m.request(start.Add(-maxAge), changed, snap.Revision())
 		if done == nil {
 			return last.health
 		}
@@ -188,12 +202,12 @@ func unchecked(last *result) healthapi.ClusterHealth {
 	return h
 }
 
-// request returns the last result. If that predates a time or a revision, it also requests an
+// request returns the last result. If that ended before after, started before changed or predates a revision, it also requests an
 // evaluation and returns a channel that is closed when it has finished.
-func (m *Monitor) request(after time.Time, revision int64) (*result, <-chan struct{}) {
+func (m *Monitor) request(after, changed time.Time, revision int64) (*result, <-chan struct{}) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.last != nil && m.last.at.After(after) && m.last.revision >= revision {
+	if m.last != nil && m.last.at.After(after) && !m.last.started.Before(changed) && m.last.revision >= revision {
 		return m.last, nil
 	}
 	if m.pending == nil {

@@ -187,6 +187,7 @@ func runOutcomes(t workflow.Tally) promotionapi.CallOutcomes {
 	return promotionapi.CallOutcomes{Succeeded: t.Done, Failed: t.Parked, Rejected: t.Failed}
 }
 
+// recordOutcomes omits the records for which a check has asked for an approval.
 func recordOutcomes(c integrationapi.Counts) promotionapi.CallOutcomes {
-	return promotionapi.CallOutcomes{Succeeded: c.Written + c.Skipped, Rejected: c.Rejected}
+	return promotionapi.CallOutcomes{Succeeded: c.Written + c.Skipped, Rejected: c.Faulty()}
 }

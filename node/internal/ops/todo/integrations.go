@@ -57,7 +57,7 @@ func (l *listing) addRejectedRecords(ctx context.Context, changed map[string]*to
 	if err != nil {
 		return err
 	}
-	owners := slices.DeleteFunc(slices.Sorted(maps.Keys(counts)), func(id string) bool { return !deadletter.IsRecordOwner(id) })
+	owners := slices.DeleteFunc(slices.Sorted(maps.Keys(counts)), func(id string) bool { return !deadletter.IsRecordOwner(id) || deadletter.IsClosedOwner(id) })
 	listed := min(len(owners), todoapi.MaxItems)
 	l.omit(len(owners) - listed)
 	for _, owner := range owners[:listed] {
@@ -118,7 +118,10 @@ func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, c
 }
 
 func recordOf(d deadletter.Letter, r *deadletter.Record) todoapi.TodoRecord {
-	return todoapi.TodoRecord{ID: messagelog.LetterID(d), File: r.File, Line: r.Line, Reason: r.Reason, Cause: r.KnownCause(), Held: r.Held, Question: r.Question.API()}
+	return todoapi.TodoRecord{
+		ID: messagelog.LetterID(d), File: r.File, Line: r.Line, Reason: r.Reason, Cause: r.KnownCause(), Held: r.Held, Question: r.Question.API(),
+		Keys: messagelog.ListedLetter(d).Keys,
+	}
 }
 
 // mergeChangedInputs counts the messages that have failed on a changed input for that item, and removes their own.

@@ -23,6 +23,7 @@ import (
 	"signalbox.internal/node/wire/channelapi"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/node/wire/pauseapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/node/wire/topicapi"
@@ -45,6 +46,8 @@ type Sources struct {
 	RestoredAt func(context.Context) (time.Time, error)
 	Approvals  func(context.Context, odb.WorkflowQuery, content.Permission) ([]workflow.Approval, error)
 	Outcomes   func(ctx context.Context, listed int, p content.Permission) (outcomes.Unknown, error)
+
+	SettledWithoutResult func(ctx context.Context, m messageapi.Message, limit int) ([]outcomeapi.OnceRecord, error)
 
 	FailureGroups func(context.Context) messageapi.FailureGroups // without rejected records
 	Consumers     func(context.Context) channelapi.Consumers

@@ -23,6 +23,7 @@ import (
 	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/node/wire/integrationapi"
 	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/outcomeapi"
 	"signalbox.internal/node/wire/pauseapi"
 	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/node/wire/topicapi"
@@ -71,6 +72,8 @@ func emptySources(t *testing.T, err error) Sources {
 		Settings:     func(context.Context, *odb.Snapshot) ([]adoption.Setting, error) { return nil, err },
 		Backups:      constant([]backupapi.BackupSchedule{}, err),
 		JoinRequests: constant([]odb.JoinRequest{}, err),
+
+		SettledWithoutResult: func(context.Context, messageapi.Message, int) ([]outcomeapi.OnceRecord, error) { return nil, err },
 	}
 }
 

@@ -38,7 +38,7 @@ func (l *listing) addFailedMessages(ctx context.Context) error {
 			byCause = read
 		}
 		for _, g := range ofService {
-			l.addFailureGroup(g, byCause[g.Cause], unknown)
+			l.addFailureGroup(ctx, g, byCause[g.Cause], unknown)
 		}
 	}
 	return nil
@@ -88,7 +88,7 @@ func (l *listing) readMessages(ctx context.Context, name string) (map[string][]m
 }
 
 // addFailureGroup adds the messages of g that wait for no outcome. Those that were not read count like its sample.
-func (l *listing) addFailureGroup(g messageapi.FailureGroup, read []messageapi.Message, unknown outcomes.Unknown) {
+func (l *listing) addFailureGroup(ctx context.Context, g messageapi.FailureGroup, read []messageapi.Message, unknown outcomes.Unknown) {
 	own := slices.DeleteFunc(slices.Clone(read), unknown.Holds)
 	count := len(own)
 	if !unknown.Holds(g.Sample) {
@@ -119,10 +119,24 @@ func (l *listing) addFailureGroup(g messageapi.FailureGroup, read []messageapi.M
 	if g.Sample.Orphaned {
 		item.Reason = todoapi.ReasonOrphaned
 	}
+	if item.Action == todoapi.ActionFix && item.Reason == "" {
+		l.markMissingResults(ctx, &item)
+	}
 	if item.Action == todoapi.ActionFix {
 		item.Role = odb.Developer
 	}
 	l.add(item, g.Cause)
+}
+
+// markMissingResults asks for results instead of a fix, if the code has failed after an operator settled its outcome with null.
+func (l *listing) markMissingResults(ctx context.Context, item *todoapi.TodoItem) {
+	settled, err := l.SettledWithoutResult(ctx, item.Failure.Sample, todoapi.MaxEntries)
+	if err != nil {
+		l.addGap(todoapi.TodoGap{Source: todoapi.SourceOutcomes, Detail: l.Mask(err.Error())})
+	}
+	if len(settled) > 0 {
+		item.Action, item.Reason, item.Outcomes = todoapi.ActionSettle, todoapi.ReasonNoResult, settled
+	}
 }
 
 // actionFor returns what makes a failed message succeed.

@@ -82,12 +82,12 @@ func parkedAction(group odb.WorkflowCount) string {
 }
 
 func (l *listing) addFailedRuns(ctx context.Context, group odb.WorkflowCount, handled int) error {
-	runs, err := l.readRuns(ctx, group, handled)
+	runs, err := l.readFailedRuns(ctx, group, handled)
 	if err != nil {
 		return err
 	}
 	item := itemOfRuns(group, todoapi.KindFailedRuns, todoapi.ActionRerun)
-	item.Runs = listedRuns(slices.DeleteFunc(runs, func(r workflowapi.WorkflowRun) bool { return r.Reason != "" }))
+	item.Runs = listedRuns(runs)
 	item.NotDeployed = l.needsNewName(item)
 	restored, restoreErr := l.RestoredAt(ctx)
 	item.Restored = item.Since.Before(restored)
@@ -96,6 +96,24 @@ func (l *listing) addFailedRuns(ctx context.Context, group odb.WorkflowCount, ha
 	}
 	l.add(item, "")
 	return cmp.Or(restoreErr, err)
+}
+
+// readFailedRuns returns the newest failed runs of a group that need a person. handled others can precede them.
+func (l *listing) readFailedRuns(ctx context.Context, group odb.WorkflowCount, handled int) (runs []workflowapi.WorkflowRun, _ error) {
+	const maxPages = 20
+	q := workflowapi.ListWorkflowRunsInput{Workflow: group.Workflow, State: string(group.State), Limit: wire.Limit(min(todoapi.MaxEntries+handled, maxRunsRead))}
+	for range maxPages {
+		page, err := l.ListRuns(ctx, q)
+		if err != nil {
+			return nil, err
+		}
+		runs = append(runs, slices.DeleteFunc(page.Items, func(r workflowapi.WorkflowRun) bool { return r.Reason != "" })...)
+		if page.Next == "" || int64(len(runs)) >= min(group.Runs, todoapi.MaxEntries) {
+			break
+		}
+		q.After = page.Next
+	}
+	return runs, nil
 }
 
 // errorOfRun returns why a run has failed, or "" if it was rerun or deleted meanwhile.

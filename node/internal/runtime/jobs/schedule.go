@@ -181,6 +181,9 @@ func (s *Schedule) Handle(mux *http.ServeMux) {
 	mux.HandleFunc("POST /schedule/cancel", peer.Take(func(ctx context.Context, q cancelling) (bool, error) {
 		return s.scheduler.Cancel(ctx, q.Run, q.By), nil
 	}))
+	mux.HandleFunc("POST "+repairPath, peer.Take(func(ctx context.Context, r scheduler.Repair) (bool, error) {
+		return s.scheduler.Repair(ctx, r), nil
+	}))
 	mux.HandleFunc("POST "+decidePath, peer.Take(func(ctx context.Context, d scheduler.Decision) (bool, error) {
 		return s.scheduler.Decide(ctx, d), nil
 	}))

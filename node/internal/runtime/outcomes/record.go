@@ -101,6 +101,8 @@ type details struct {
 	Keep       time.Duration `json:"keep,omitempty"`
 	Messages   []messageRef  `json:"messages,omitempty"`
 
+	CopyOf string `json:"copy_of,omitempty"` // the key whose result a message retains
+
 	Effect *Progress `json:"mail,omitempty"`
 
 	LastEffect string `json:"last_mail,omitempty"` // see [Tracker.markCorrection]
@@ -173,7 +175,7 @@ func retainedKey(key, identity string) string { return retainedPrefix + digest(k
 
 // retain stores a message's own copy of a result.
 func (s *Store) retain(key string, result []byte, m messageRef) odb.OnceChange {
-	d := details{At: s.cfg.Now(), Messages: []messageRef{m}, storedResult: storedResult{Result: result}}
+	d := details{At: s.cfg.Now(), Messages: []messageRef{m}, CopyOf: key, storedResult: storedResult{Result: result}}
 	return odb.OnceChange{To: odb.Once{Key: retainedKey(key, m.Identity), Holder: odb.NewID(), State: odb.OnceDone, Left: Forever, Answer: d.encode()}}
 }
 

@@ -56,6 +56,9 @@ type Integration struct {
 	OnInvalid string // Fail, or else an invalid record is rejected
 	OnEmpty   string // Skip, Write, Fail or empty
 
+	// DeliversQueue means that its input is a message of a target's queue.
+	DeliversQueue bool
+
 	// Edited means that a script with access to the call provides parts. Its effects bypass [Call.Do].
 	Edited bool
 	// Listed and SDKLevel come from edited code of earlier releases, and decide the order of the targets until their
@@ -93,6 +96,8 @@ type Source struct {
 	Check func(run *Run, records []any) (*reject.Error, error)
 	// Query is set if it runs a SQL statement. Read then reads all rows before it returns, except in a preview.
 	Query *Statement
+	// IsCurrent means that it reads the same data in every run: what is there now, regardless of the run's time or payload.
+	IsCurrent bool
 }
 
 // The values of [Batch.End].
@@ -244,8 +249,10 @@ type Target struct {
 	SourceKeys    *SourceKeys
 	// ChangedKey has for each column of a table's key the index of the field that it copies from the key of the step changed.
 	ChangedKey []int
-	Response   *Response
-	Late       *Late
+	// RowKeys, if set, returns the key columns of a record's rows. It also works if a step or another column rejects the record.
+	RowKeys  Func[[]any]
+	Response *Response
+	Late     *Late
 }
 
 // SourceKeys are the key columns of a table whose conversion can make different values equal.

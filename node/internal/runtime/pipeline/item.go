@@ -39,6 +39,10 @@ type Item struct {
 	// Outdated means that later input has written one of its keys.
 	Outdated bool `json:",omitzero"`
 
+	// Reached and Doubtful have a bit for each target, by its index, that has or may have received it in this attempt.
+	Reached  uint64 `json:",omitzero"`
+	Doubtful uint64 `json:",omitzero"`
+
 	// Claims are those that the step changed has made for it, or for a group's members; nil if it has not passed that.
 	Claims []int `json:",omitzero"`
 	// ChangedKey has the values of its key at the step changed. With a mirror, a skipped item has them too.

@@ -47,6 +47,8 @@ type Call struct {
 
 	// Approved is as in [store.Resend].
 	Approved []string
+	// QueuedKeys are the business keys of the record that is being added to a target's queue, as {name, value}.
+	QueuedKeys []any
 	// SampleFiles is [store.Preview.Files].
 	SampleFiles map[string][]byte
 	// Reply is sent if the run succeeds.

@@ -68,3 +68,11 @@ func (in *Integration) MayMark(t *Target, run *Run) bool {
 	}
 	return query != nil && connection == query.Connection || run != nil && slices.Contains(run.MarkingConnections, connection)
 }
+
+// Queue returns the service that delivers the target's queue, or "".
+func (t *Target) Queue() string {
+	if t.Writer.Intent == nil {
+		return ""
+	}
+	return t.Writer.Intent.Queue
+}

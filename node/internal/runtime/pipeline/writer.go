@@ -32,6 +32,8 @@ type Intent struct {
 	// Render, if set, returns the files that a preview shows for some results.
 	Render func(run *Run, results []any) ([]any, error)
 
+	// Queue, if set, names the service that delivers what the writer has only stored.
+	Queue string
 	// DeliveredBy, if set, names the later target that gets the results too, because the two share a file.
 	DeliveredBy string
 	// Combine, if set, merges the results of such targets for one record.

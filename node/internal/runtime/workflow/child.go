@@ -177,7 +177,7 @@ func (r *run) endChild(o childOutcome) bool {
 		return false
 	}
 	if requested := r.events[at]; requested.isOpenChild() {
-		e := event{Of: at, Ended: o.state}
+		e := event{Of: at, Ended: o.state, Declined: o.repairs.Declined && o.err != nil}
 		e.WorkflowEvent = workflowapi.WorkflowEvent{Kind: kindChildEnd, Name: requested.Name, Service: o.workflow, Run: o.id, Result: o.result, Error: o.err}
 		if r.checkCapacity(0, len(o.result)-maxHistory) != nil { // as for a step; the run parks at its next replay
 			e.Result = nil

@@ -17,7 +17,7 @@ const (
 // end with an unknown outcome, which needs another decision.
 func (r *run) closable() bool {
 	if r.State.Finished() {
-		return r.State == odb.WorkflowFailed && !r.Closed
+		return r.State == odb.WorkflowFailed && !r.Closed && !r.Declined
 	}
 	if r.Outcome != "" {
 		return false

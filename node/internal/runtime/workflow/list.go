@@ -85,6 +85,9 @@ func (m *Runner) Workflows(ctx context.Context) ([]workflowapi.Workflow, error) 
 			w.Counts = append(w.Counts, workflowapi.WorkflowCount{State: string(c.State), Step: c.Step})
 		}
 		w.Counts[len(w.Counts)-1].Runs += c.Runs
+		if c.Reason == workflowapi.ReasonDeclined {
+			w.Counts[len(w.Counts)-1].Declined += c.Runs
+		}
 		if c.Hash != w.Hash && !c.State.Finished() && c.Reason != ReasonNotStarted {
 			w.Older += c.Runs
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -14,6 +15,8 @@ const maxOnceKeys = 50
 type repairs struct {
 	// Past is the number of events that precede the latest rerun. They have no Index, and are only shown.
 	Past int `json:"past,omitempty"`
+
+	Declined bool `json:"declined,omitempty"` // see [run.followsDecline]
 
 	Closed  bool   `json:"closed,omitempty"`
 	NoRerun string `json:"no_rerun,omitempty"` // what closing has left incomplete
@@ -41,6 +44,8 @@ func (r *run) finalReason() string {
 		return ReasonClosed
 	case r.Early:
 		return ReasonNotStarted
+	case r.Declined:
+		return workflowapi.ReasonDeclined
 	case r.belongsToParent() && r.State != odb.WorkflowDone:
 		return ReasonChild
 	}

@@ -78,6 +78,7 @@ func (r *run) accept(q request) error {
 		r.State = odb.WorkflowDone
 		return nil
 	case kindFail:
+		r.Declined = r.followsDecline(e.Error)
 		r.end(odb.WorkflowFailed, e)
 		return nil
 	case kindRestart:

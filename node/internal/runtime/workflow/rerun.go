@@ -109,7 +109,7 @@ func (r *run) startAgain(hash, account string) {
 	r.Bytes = len(r.input())
 	r.Undos, r.Questions = nil, nil
 	r.Ending, r.Error = "", nil
-	r.Closed = false
+	r.Closed, r.Declined = false, false
 	r.State, r.Hash = odb.WorkflowRunning, hash
 	r.note(workflowapi.WorkflowEvent{Kind: workflowapi.Rerun, Name: hash, By: account})
 }

@@ -53,6 +53,8 @@ type event struct {
 	Of      int               `json:"of,omitempty"`      // position of the child that has ended
 	Ended   odb.WorkflowState `json:"ended,omitempty"`   // that child's final state
 
+	Declined bool `json:"declined,omitempty"` // that child's approval was declined
+
 	entry []byte // cached result of replayEntry
 	end   *event // of a child, once it has ended
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/node/wire/workflowapi"
 	"signalbox.internal/odb"
 )
 
@@ -52,7 +53,7 @@ func (m *Runner) MarkTally(ctx context.Context, workflows []string) (map[string]
 
 func (m *Runner) markTally(ctx context.Context, workflow string, counts map[odb.WorkflowState]int64) (TallyMark, error) {
 	mark := TallyMark{Counts: counts}
-	newest, err := m.cfg.Store.ListWorkflowRuns(ctx, odb.WorkflowQuery{Workflow: workflow, States: slices.Collect(maps.Keys(counts)), Limit: 1})
+	newest, err := m.cfg.Store.ListWorkflowRuns(ctx, odb.WorkflowQuery{Workflow: workflow, States: storedStates(counts), Limit: 1})
 	if err != nil || len(newest) == 0 {
 		return mark, err
 	}
@@ -73,6 +74,15 @@ func (m *Runner) markTally(ctx context.Context, workflow string, counts map[odb.
 		}
 	}
 	return mark, nil
+}
+
+// storedStates returns the states that the counted runs can have in the ODB; see [talliedState].
+func storedStates(counts map[odb.WorkflowState]int64) []odb.WorkflowState {
+	states := slices.Collect(maps.Keys(counts))
+	if counts[odb.WorkflowDone] > 0 && counts[odb.WorkflowFailed] == 0 {
+		states = append(states, odb.WorkflowFailed)
+	}
+	return states
 }
 
 // TallySince counts the runs of each workflow since its mark.
@@ -99,7 +109,8 @@ func (m *Runner) tallySince(ctx context.Context, workflow string, mark TallyMark
 		}
 		for _, row := range rows {
 			if mark.includes(row) {
-				found[state]++
+				row.State = talliedState(row.WorkflowStatus)
+				found[row.State]++
 				t.note(row)
 			}
 		}
@@ -124,7 +135,7 @@ func (m *Runner) TallyBefore(ctx context.Context, workflow string, start, end ti
 		case row.Reason == ReasonClosed: // its last update is the operator's
 			t.Failed++
 		case row.Updated.After(end):
-		case row.State == odb.WorkflowDone:
+		case talliedState(row.WorkflowStatus) == odb.WorkflowDone:
 			t.Done++
 		case row.State == odb.WorkflowFailed:
 			t.Failed++
@@ -133,6 +144,14 @@ func (m *Runner) TallyBefore(ctx context.Context, workflow string, start, end ti
 		}
 	}
 	return t, err
+}
+
+// talliedState counts a run whose approval was declined as done, because its workflow has worked as intended.
+func talliedState(s odb.WorkflowStatus) odb.WorkflowState {
+	if s.Reason == workflowapi.ReasonDeclined {
+		return odb.WorkflowDone
+	}
+	return s.State
 }
 
 // tallyStates lists the states in the order in which a run moves, so that one that moves during a tally is not missed.
@@ -149,7 +168,7 @@ func (m *Runner) countStates(ctx context.Context) (map[string]map[odb.WorkflowSt
 			all[c.Workflow] = map[odb.WorkflowState]int64{}
 		}
 		if c.Reason != ReasonClosed {
-			all[c.Workflow][c.State] += c.Runs
+			all[c.Workflow][talliedState(c.WorkflowStatus)] += c.Runs
 		}
 	}
 	return all, err
@@ -189,5 +208,5 @@ func (t *Tally) note(row odb.WorkflowRun) {
 // isRecovering reports whether a run repeats a failed step, or undoes its steps after a failure.
 func isRecovering(row odb.WorkflowRun) bool {
 	r := decodeHead(row, time.Time{})
-	return r.Ending == odb.WorkflowFailed || slices.ContainsFunc(r.Steps, func(s *step) bool { return s.Failures+s.Outages > 0 })
+	return r.Ending == odb.WorkflowFailed && !r.Declined || slices.ContainsFunc(r.Steps, func(s *step) bool { return s.Failures+s.Outages > 0 })
 }

@@ -59,7 +59,7 @@ func (m *Runner) report(ctx context.Context, r *run) {
 	if parked {
 		m.log.WarnContext(ctx, "run parked", "workflow", r.Workflow, "run", r.ID, "step", r.Step, "reason", r.Reason)
 		fault = trace.Fault{Status: http.StatusFailedDependency, Code: "workflow.parked", Message: "the run is parked: " + r.Reason}
-	} else if r.Ending != "" {
+	} else if r.Ending != "" && !r.Declined {
 		fault = trace.Fault{Status: http.StatusConflict, Code: "workflow.failed", Message: "the run has ended as " + string(r.State)}
 	}
 	if e := m.beginExchange(r, trace.NewCID()); e != nil {

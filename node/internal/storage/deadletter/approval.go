@@ -43,14 +43,16 @@ func (l *Letter) SyncWithRecord() {
 	l.ChannelID, l.Error = RecordOwner(l.Record.Integration), l.Record.String()
 	if l.Record.Question != nil {
 		l.ChannelID = ApprovalOwner(l.Record.Integration)
+	} else if l.Record.Closed != nil {
+		l.ChannelID = ClosedOwner(l.Record.Integration)
 	}
 }
 
-// EachRecord visits the waiting and the rejected records of an integration, each kind newest first. Returning false
+// EachRecord visits the waiting, rejected and closed records of an integration, each kind newest first. Returning false
 // ends one kind. The waiting ones are read twice, so that none is missed while it changes its kind.
 func (s *Store) EachRecord(ctx context.Context, integration string, visit func(Letter) bool) error {
 	seen := map[string]bool{}
-	for _, owner := range []string{ApprovalOwner(integration), RecordOwner(integration), ApprovalOwner(integration)} {
+	for _, owner := range []string{ApprovalOwner(integration), RecordOwner(integration), ClosedOwner(integration), ApprovalOwner(integration)} {
 		err := s.Each(ctx, Query{Owner: owner}, func(l Letter) bool {
 			proceeds, isSeen := seen[l.Key]
 			if !isSeen {

@@ -12,6 +12,8 @@ import (
 
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/connector"
+	"signalbox.internal/node/trace"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 )
 
@@ -45,6 +47,15 @@ type Record struct {
 	// Held is set if its last resend was held back as outdated.
 	Held bool `json:"held,omitempty"`
 
+	// Targets is what each target has of it. An earlier release does not set it.
+	Targets []trace.Target `json:"targets,omitempty"`
+	// Overwrites has the digests of the keys that a resend would write, if it would have no other effect.
+	Overwrites []uint64 `json:"overwrites,omitempty"`
+	// Closed is set if it needs no action, because it was declined or superseded. It can still be resent by its ID.
+	Closed *messageapi.Resolution `json:"closed,omitempty"`
+
+	// Asked is set if its run has counted it as waiting for an approval.
+	Asked bool `json:"asked,omitempty"`
 	// Question is set while it waits for an approval.
 	Question *Question `json:"question,omitempty"`
 	// Approved has the IDs of the questions that were approved for the stored content.
@@ -90,7 +101,7 @@ func (l Letter) withoutCause() Letter {
 	l.Rejection = nil
 	if l.Record != nil {
 		record := *l.Record
-		record.Cause, l.Record = nil, &record
+		record.Cause, record.Targets, l.Record = nil, nil, &record
 	}
 	return l
 }
@@ -101,7 +112,7 @@ func RecordOwner(integration string) string {
 	return fmt.Sprintf("%s%.12x", recordOwnerPrefix, sha256.Sum256([]byte(integration)))
 }
 
-// IsRecordOwner reports whether an ID is a [RecordOwner] or an [ApprovalOwner].
+// IsRecordOwner reports whether an ID is a [RecordOwner], an [ApprovalOwner] or a [ClosedOwner].
 func IsRecordOwner(id string) bool { return strings.HasPrefix(id, recordOwnerPrefix) }
 
 // Rejected is a rejected record in the form in which it is stored.

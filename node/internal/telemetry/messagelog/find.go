@@ -28,6 +28,9 @@ type listQuery struct {
 	// Channels holds the names from a comma-separated Channel filter, which is then cleared.
 	Channels []string `json:"channels,omitempty"`
 
+	CIDs    []string `json:"cids,omitempty"`     // any of these correlation IDs; the previous release ignores it
+	AnyCase bool     `json:"any_case,omitempty"` // Key matches in any letter case
+
 	OmitLetters bool `json:"omit_letters,omitempty"` // omit dead letters, and the attempts that led to them
 
 	// OmitResolved omits the resolved messages that have no resend with the idempotency key ResendKey.

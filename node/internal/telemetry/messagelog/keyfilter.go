@@ -3,6 +3,7 @@ package messagelog
 import (
 	"slices"
 	"strings"
+	"unicode"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/trace"
@@ -34,16 +35,41 @@ func (f keyFilter) readings() (value string, named trace.Key) {
 }
 
 // hashes returns the hashes under which matching messages are indexed. secret can be nil.
-func (f keyFilter) hashes(secret *keySecret) []uint64 {
+func (f keyFilter) hashes(secret *keySecret, anyCase bool) (hashes []uint64) {
 	if f == "" || secret == nil {
 		return nil
 	}
 	value, named := f.readings()
 	h := secret.hasher()
-	if named.Value == "" {
-		return []uint64{h.sum(value)}
+	for _, text := range []string{value, named.Value} {
+		switch {
+		case text == "":
+		case anyCase: // see [isMixedCase]
+			hashes = append(hashes, h.sum(strings.ToLower(text)), h.sum(strings.ToUpper(text)))
+		default:
+			hashes = append(hashes, h.sum(text))
+		}
 	}
-	return []uint64{h.sum(value), h.sum(named.Value)}
+	return hashes
+}
+
+// isMixedCase reports whether a value is also indexed in lower case. A search in any case finds every other value by its
+// lower or upper case, so most keys need one entry.
+func isMixedCase(value string) bool {
+	return strings.ContainsFunc(value, unicode.IsLower) && strings.ContainsFunc(value, unicode.IsUpper)
+}
+
+// spellings returns the filters that select the keys which match f in any letter case.
+func (f keyFilter) spellings(keys []trace.Key) (found []string) {
+	value, named := f.readings()
+	for _, key := range keys {
+		if strings.EqualFold(key.Value, value) {
+			found = append(found, key.Value)
+		} else if strings.EqualFold(key.Name, named.Name) && strings.EqualFold(key.Value, named.Value) {
+			found = append(found, key.Name+"="+key.Value)
+		}
+	}
+	return found
 }
 
 // index returns the position of the first key that matches f, or -1.

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/ncruces/go-sqlite3"
 )
@@ -41,6 +42,9 @@ func (l *Log) encryptKeys(records []*encryptedRecord) error {
 		r.summary.Keys, r.keyHashes = secret.encrypt(r.keys, r.cid), slices.Grow(r.keyHashes, len(r.keys))
 		for _, key := range r.keys {
 			r.keyHashes = append(r.keyHashes, hasher.sum(key.Value))
+			if isMixedCase(key.Value) {
+				r.keyHashes = append(r.keyHashes, hasher.sum(strings.ToLower(key.Value)))
+			}
 		}
 	}
 	return nil

@@ -154,17 +154,28 @@ func TestPaceOfKeySearch(t *testing.T) {
 	testkit.Needs(t, testkit.Bench)
 	const n = 500_000
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{"messages":{"size":"512MiB"}}`, trackingChannel))
-	for i := range n {
+	for i := range n / 2 { // each order has a message of its own, and one in a target's queue
+		cid, input := fmt.Sprintf("%032x", uint64(i)*0x9E3779B97F4A7C15), fmt.Appendf(nil, `{"number":%d,"buyer":{"id":"C-%d"}}`, i, i%100)
 		r.clock.add(time.Millisecond)
-		if r.exchange(fmt.Sprintf("%032x", uint64(i)*0x9E3779B97F4A7C15), withInput(fmt.Sprintf(`{"number":%d,"buyer":{"id":"C-%d"}}`, i, i%100))); i%1000 == 999 {
+		r.exchange(cid, func(e *trace.Exchange) {
+			e.Input = input
+			e.SetTargets([]trace.Target{{Integration: "orders", Name: "erp", State: trace.TargetQueued, Queue: "orders.queue.erp", CID: cid}})
+		})
+		r.exchange(cid, func(e *trace.Exchange) {
+			e.Input, e.Transport, e.Service, e.Source = input, odb.TransportTopic, "orders.queue.erp", cid
+		})
+		if i%500 == 499 {
 			r.waitFlushed(t)
 		}
 	}
 	t.Logf("%d bytes per message", diskUsage(t, r.dir)/n)
-	for key, want := range map[string]int{"order=17": 1, "499999": 1, "unknown": 0, "C-7": maxTimelineMessages} {
+	for key, want := range map[string]int{"order=17": 2, "249999": 2, "unknown": 0, "C-7": maxTimelineMessages} {
 		start := time.Now()
 		got, err := r.Timeline(t.Context(), key)
-		testkit.Within(t, "the timeline of "+key, time.Since(start), 200*time.Millisecond)
+		testkit.Within(t, "the timeline of "+key, time.Since(start), 100*time.Millisecond)
+		if want > 0 && (len(got.Deliveries) != 1 || got.Deliveries[0].State != messageapi.DeliveryDelivered) {
+			t.Errorf("%s: got the deliveries %+v, want one that is delivered", key, got.Deliveries)
+		}
 		if err != nil || len(got.Messages) != want || got.Scope.Lost > 0 || got.Scope.SizeLimited {
 			t.Errorf("%s: got %d messages in %+v, want %d: %v", key, len(got.Messages), got.Scope, want, err)
 		}

@@ -48,6 +48,7 @@ func recordOfDeadLetter(d deadletter.Letter) *record {
 	}
 	if d.Record != nil {
 		r.summary.Identity, r.summary.Records = RecordKeyPrefix+d.Key, RecordsRejected
+		r.summary.Targets = d.Record.Targets
 	}
 	for _, name := range d.Outgoing {
 		r.summary.Spans = append(r.summary.Spans, storedSpan{Parent: trace.Root, Kind: string(trace.Outgoing), Name: name})
@@ -98,6 +99,7 @@ func (l *Log) deadLetterPage(ctx context.Context, q listQuery) (rows []messageap
 		if l.deadLetterMatches(ctx, q, d) {
 			m := MessageOfLetter(d)
 			m.Keys, m.MoreKeys = listedKeys(d.Keys, keyFilter(q.Key))
+			setRecordState(&m, d)
 			rows = append(rows, m)
 		}
 		if len(rows) == int(q.Limit) || time.Since(start) > maxScanTime {
@@ -106,6 +108,39 @@ func (l *Log) deadLetterPage(ctx context.Context, q listQuery) (rows []messageap
 		return last == nil
 	})
 	return rows, last, err
+}
+
+// setRecordState gives its state to a record that is no failure.
+func setRecordState(m *messageapi.Message, d deadletter.Letter) {
+	switch {
+	case d.Record == nil:
+	case d.Record.Question != nil:
+		m.State = messageapi.MessageApproval
+	case d.Record.Closed != nil:
+		m.State, m.Resolved, m.Resolution = messageapi.MessageResolved, true, d.Record.Closed
+	}
+}
+
+// withoutRepeatedLetters removes the dead letters whose attempts are among the messages. Those get the state of a record
+// that is no failure, which only its dead letter has.
+func withoutRepeatedLetters(messages []messageapi.Message) []messageapi.Message {
+	letters, hasAttempt := map[string]messageapi.Message{}, map[string]bool{}
+	for _, m := range messages {
+		if isDeadLetterID(m.ID) {
+			letters[m.DeadLetter] = m
+		}
+	}
+	for i, m := range messages {
+		letter, found := letters[m.DeadLetter]
+		if !found || isDeadLetterID(m.ID) {
+			continue
+		}
+		hasAttempt[m.DeadLetter] = true
+		if letter.State != messageapi.MessageFailed {
+			messages[i].State, messages[i].Resolved, messages[i].Resolution, messages[i].Cause = letter.State, letter.Resolved, letter.Resolution, ""
+		}
+	}
+	return slices.DeleteFunc(messages, func(m messageapi.Message) bool { return isDeadLetterID(m.ID) && hasAttempt[m.DeadLetter] })
 }
 
 func (l *Log) deadLetterMatches(ctx context.Context, q listQuery, d deadletter.Letter) bool {

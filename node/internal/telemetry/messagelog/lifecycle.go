@@ -150,7 +150,7 @@ func (h *history) setLifecycle(m *messageapi.Message) {
 	switch {
 	case m.Batch && m.Records != "": // the message of these records has the state
 	case isDeadLetterID(m.ID):
-		m.State, m.Attempts = messageapi.MessageFailed, max(m.Attempts, m.Attempt)
+		m.State, m.Attempts = cmp.Or(m.State, messageapi.MessageFailed), max(m.Attempts, m.Attempt)
 	case subject.Outcome == outcomes[outcomeDone]:
 		m.State = messageapi.MessageDone
 	case resolution != nil:
@@ -178,7 +178,7 @@ func (l *Log) applyJobRunStates(ctx context.Context, rows []messageapi.Message, 
 	defer cancel()
 	for i := range rows {
 		m := &rows[i]
-		id, isRun := strings.CutPrefix(m.Identity, jobRunKeyPrefix)
+		id, isRun := JobRunOf(*m)
 		if !isRun || m.State != messageapi.MessageFailed {
 			continue
 		}

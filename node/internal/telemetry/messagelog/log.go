@@ -16,8 +16,8 @@ import (
 	"signalbox.internal/node/internal/peering/peer"
 	"signalbox.internal/node/internal/platform/redact"
 	"signalbox.internal/node/internal/storage/deadletter"
+	"signalbox.internal/node/wire/topicapi"
 	"signalbox.internal/odb"
-	"signalbox.internal/odb/sqldb/volume"
 )
 
 // Config configures a Log. Fields are required unless their comment says otherwise.
@@ -38,6 +38,9 @@ type Config struct {
 	Members func() []odb.Member // including the removed ones; nil means that none was removed
 	// RestoredAt returns when the ODB last returned to an earlier state, or the zero time. It can be nil.
 	RestoredAt func(context.Context) (time.Time, error)
+
+	// Backlogs returns the queues of the topics. If it is nil, every queue counts as having messages.
+	Backlogs func(context.Context) ([]topicapi.Subscription, error)
 
 	QueryWait time.Duration // how long a query waits for queued messages to be written; zero means 500 ms
 }
@@ -294,30 +297,6 @@ func (l *Log) redactAndEncrypt(r *record, content []byte, mediaType, part string
 // "context".
 func associatedData(cid, part string) []byte { return []byte("message\x00" + cid + "\x00" + part) }
 
-// writeStatus holds the error of the last write, if it failed.
-type writeStatus struct {
-	mu             sync.Mutex
-	err            error
-	diskUnwritable bool      // the disk is full or read-only
-	since          time.Time // when writes started to fail
-}
-
-// set records the result of a write, and logs when writing starts to fail or recovers.
-func (s *writeStatus) set(log *slog.Logger, dir string, err error) {
-	unwritable := err != nil && volume.Why(dir, err) != ""
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.diskUnwritable = unwritable
-	switch {
-	case err != nil && s.err == nil:
-		s.since = time.Now()
-		log.Warn("cannot store messages; retrying", "error", err)
-	case err == nil && s.err != nil:
-		log.Info("resumed storing messages", "after", time.Since(s.since).Round(time.Second).String())
-	}
-	s.err = err
-}
-
 // Problems reports why messages cannot be stored. It omits a full or read-only disk, which is reported
 // as a problem of the data directory.
 func (l *Log) Problems() []odb.Problem {
@@ -383,13 +362,6 @@ func (l *Log) awaitFlush(ctx context.Context) {
 	case <-written:
 	case <-ctx.Done():
 	}
-}
-
-// healthy reports whether the last write succeeded.
-func (s *writeStatus) healthy() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.err == nil
 }
 
 // Flush writes the queued messages, and waits even for a slow disk.

@@ -21,6 +21,7 @@ type matcher struct {
 	cause       string // a failure group ID; empty: no filter
 	origin      originFilter
 	key         keyFilter
+	anyCase     bool           // of the key's value
 	resolved    map[int64]bool // attempts that [listQuery.OmitResolved] omits, unless the message may have later deliveries
 	keyHashes   []uint64       // under which the messages that match key are indexed
 	keysOf      func(*record) []trace.Key
@@ -30,7 +31,8 @@ type matcher struct {
 // newMatcher builds the matcher for a query.
 func (l *Log) newMatcher(q listQuery) *matcher {
 	m := &matcher{text: strings.ToLower(q.Search), content: q.Content && q.Search != "", outgoing: q.Outgoing, invoked: q.Invoked, cause: q.Cause, origin: originFilter{q.Job, q.Channels}, decrypt: l.decrypt}
-	m.key, m.keyHashes, m.keysOf = keyFilter(q.Key), keyFilter(q.Key).hashes(l.keySecret.Load()), l.keysOf
+	m.key, m.keyHashes, m.keysOf = keyFilter(q.Key), keyFilter(q.Key).hashes(l.keySecret.Load(), q.AnyCase), l.keysOf
+	m.anyCase = q.AnyCase
 	if field, value, ok := cutField(m.text); ok {
 		m.field, m.text = field, value
 	}
@@ -53,6 +55,9 @@ func (m *matcher) statement(q listQuery, ids []int64) (text string, values []any
 	index := "m."
 	if m.key != "" {
 		where, values, index = append(where, "m.id IN (SELECT value FROM json_each(?))"), append(values, jsonList(ids)), "+m."
+	}
+	if len(q.CIDs) > 0 {
+		where, values, index = append(where, index+"cid IN (SELECT value FROM json_each(?))"), append(values, jsonList(q.CIDs)), "+m."
 	}
 	for _, filter := range [][2]string{{"cid", q.CID}, {"service", q.Service}, {"channel", q.Channel}, {"transport", q.Transport}} {
 		if filter[1] != "" {
@@ -137,13 +142,20 @@ func (f originFilter) matches(transport, channel, source string) bool {
 
 // matchesSummary applies the filters on a message's keys, where it came from, what it called and why it failed.
 func (m *matcher) matchesSummary(r *record) bool {
-	if !m.origin.matches(r.summary.Transport, r.summary.Channel, r.summary.Source) || m.key != "" && m.key.index(m.keysOf(r)) < 0 {
+	if !m.origin.matches(r.summary.Transport, r.summary.Channel, r.summary.Source) || m.key != "" && !m.matchesKey(r) {
 		return false
 	}
 	has := func(kind trace.Kind, name string) bool {
 		return name == "" || slices.ContainsFunc(r.summary.Spans, func(e storedSpan) bool { return e.Kind == string(kind) && e.Name == name })
 	}
 	return has(trace.Outgoing, m.outgoing) && (r.summary.Service == m.invoked || has(trace.Service, m.invoked)) && (m.cause == "" || r.groupID().String() == m.cause)
+}
+
+func (m *matcher) matchesKey(r *record) bool {
+	if m.anyCase {
+		return len(m.key.spellings(m.keysOf(r))) > 0
+	}
+	return m.key.index(m.keysOf(r)) >= 0
 }
 
 // matchesContent reports whether content contains the search text or field.

@@ -25,6 +25,7 @@ func (l *Log) Handle(mux *http.ServeMux) {
 	mux.Handle("POST /messages/content", peer.Take(l.localContent))
 	mux.Handle("POST /messages/trace", peer.Take(l.localTrace))
 	mux.Handle("POST /messages/timeline", peer.Take(l.localTimeline))
+	mux.Handle("POST "+spellingsPath, peer.Take(l.localSpellings))
 	mux.Handle("POST /messages/scope", peer.Take(l.localScope))
 	mux.Handle("POST "+gonePath, peer.Take(l.localGone))
 	mux.Handle("POST /messages/history", peer.Take(l.localHistories))
@@ -70,6 +71,10 @@ func (l *Log) List(ctx context.Context, q messageapi.MessageQuery, permission co
 	l.AddGone(ctx, q, &out.Coverage)
 	if q.Search+q.Key != "" {
 		out.Scope = new(l.scopeOf(ctx, query))
+	}
+	l.addQueueFailures(ctx, out.Items, q.Key)
+	if q.Key != "" && q.After == "" {
+		l.addKeyResults(ctx, q.Key, &out)
 	}
 	return out, nil
 }

@@ -96,6 +96,8 @@ type summary struct {
 	Records     string `json:"rc,omitempty"` // see [messageapi.Message.Records]
 	Run         string `json:"rn,omitempty"` // that has read those records
 
+	Targets []trace.Target `json:"tg,omitempty"`
+
 	Request service.Identity `json:"rq,omitzero"` // for a resend; see [record.captureIdentity]
 
 	Rejection *base.Rejection `json:"rj,omitempty"` // the parts of Error
@@ -147,6 +149,7 @@ func recordOf(e *trace.Exchange, outcome int, slow bool) *record {
 		Security: e.Security, User: truncate(e.User), Client: truncate(e.Client), Method: truncate(e.Method), Path: truncate(e.Path),
 		In: max(e.In, int64(len(e.Input))), Out: max(e.Out, int64(len(e.Output))), InType: truncate(e.InputType), OutType: truncate(e.OutputType),
 		Resent: e.Resent, Trace: hex.EncodeToString(e.Span[:]), Identity: e.Identity, Retrying: e.Retrying, DeadLetterKey: e.DeadLetter,
+		Targets: e.Targets,
 	}
 	call, ok := e.Call.(*service.Call)
 	r.summary.Rejection = call.Rejection().Map(truncate)
@@ -214,7 +217,7 @@ func truncate(s string) string { return strings.Clone(textlimit.Bytes(s, maxText
 
 // size estimates the memory that a record uses, in bytes.
 func (r *record) size() int64 {
-	n := 600 + len(r.input) + len(r.output) + len(r.context) + len(r.summary.Error) + len(r.summary.Path)
+	n := 600 + len(r.input) + len(r.output) + len(r.context) + len(r.summary.Error) + len(r.summary.Path) + 100*len(r.summary.Targets)
 	if r.summary.Rejection != nil {
 		n += 2 * len(r.summary.Rejection.Reason) // its parameters are parts of that
 	}
@@ -240,6 +243,7 @@ func (r *record) toAPI(node, tag string) messageapi.Message {
 		User: s.User, Client: s.Client, Method: s.Method, Path: s.Path, BytesIn: s.In, BytesOut: s.Out, Phases: phases(s.Spans),
 		Input: s.HasIn, Output: s.HasOut, Resent: s.Resent, DeadLetter: s.DeadLetterKey, DroppedKeys: s.DroppedKeys, Batch: r.batch,
 		CorrectedBy: s.Correction.By, Records: s.Records, Request: s.Request.ID, Diagnosis: s.diagnosis(), Rejection: s.Rejection,
+		Targets: deliveriesOf(s.Targets),
 	}
 	m.Identity = cmp.Or(r.identity(), m.ID)
 	m.Workflow, m.Run = s.workflowRun()

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/trace"
 	"signalbox.internal/node/wire/messageapi"
@@ -27,10 +28,20 @@ const UnparsedField = "$unparsed"
 // Origin is the attempt in which an integration has read records.
 type Origin struct{ Run, CID, Transport, Channel, Source, Service, Version string }
 
+// Records are records of an integration that share their outcome.
+type Records struct {
+	Outcome string // see [messageapi.Message.Records]
+	Reason  string
+	Keys    []trace.Key
+	Targets []trace.Target
+
+	Rejection *base.Rejection // the parts of Reason; may be nil
+}
+
 // AddRecords makes records searchable by any number of business keys. Like the batches of a file, the entries
 // are no attempts at the message.
-func (l *Log) AddRecords(from Origin, what, reason string, keys []trace.Key) {
-	for keys = l.VisibleKeys(from.Channel, keys); len(keys) > 0; {
+func (l *Log) AddRecords(from Origin, records Records) {
+	for keys := l.VisibleKeys(from.Channel, records.Keys); len(keys) > 0; {
 		var set trace.Keys
 		n := 0
 		for size := 0; n < min(len(keys), trace.MaxKeys) && size < trace.MaxKeysBytes-maxKeyFilterBytes; n++ {
@@ -39,9 +50,10 @@ func (l *Log) AddRecords(from Origin, what, reason string, keys []trace.Key) {
 		}
 		r := &record{at: l.cfg.Now(), cid: truncate(from.CID), unsampled: true, batch: true, keys: set.List, summary: summary{
 			Transport: from.Transport, Channel: from.Channel, Source: truncate(from.Source), Service: from.Service, Version: from.Version,
-			Records: what, Run: from.Run, Error: truncate(reason), DroppedKeys: set.Dropped,
+			Records: records.Outcome, Run: from.Run, Error: truncate(records.Reason), DroppedKeys: set.Dropped,
+			Targets: records.Targets, Rejection: records.Rejection,
 		}}
-		switch what {
+		switch records.Outcome {
 		case RecordsRejected:
 			r.outcome, r.summary.Status = outcomeRefused, http.StatusUnprocessableEntity
 		case RecordsUnprocessed:

@@ -18,8 +18,8 @@ const (
 	maxCallsPerMessage  = 50
 )
 
-// Timeline returns every stored attempt and resend of the messages with a business key, and their outgoing
-// calls. key is VALUE or NAME=VALUE.
+// Timeline returns every stored attempt and resend of the messages with a business key, their outgoing
+// calls, and what each target did with it. key is VALUE or NAME=VALUE.
 func (l *Log) Timeline(ctx context.Context, key string) (messageapi.Timeline, error) {
 	if key == "" {
 		return messageapi.Timeline{}, odb.Errorf(odb.Invalid, "search messages", "", "key is required; pass VALUE or NAME=VALUE, such as order=4711")
@@ -27,16 +27,12 @@ func (l *Log) Timeline(ctx context.Context, key string) (messageapi.Timeline, er
 	if err := keyFilter(key).check(); err != nil {
 		return messageapi.Timeline{}, err
 	}
-	q := listQuery{MessageQuery: messageapi.MessageQuery{Key: key, Limit: maxTimelineMessages}}
-	replies, coverage := queryAllNodes(ctx, l, "/messages/timeline", q, l.localTimeline)
-	out := messageapi.Timeline{Key: key, Messages: []messageapi.Message{}, Calls: []messageapi.Span{}, Coverage: coverage, Scope: l.scopeOf(ctx, q)}
-	for _, r := range replies {
-		out.Messages, out.Calls = append(out.Messages, r.Answer.Messages...), append(out.Calls, r.Answer.Calls...)
-		out.More = out.More || r.Answer.More
+	out := l.timeline(ctx, key)
+	out.Scope = l.scopeOf(ctx, listQuery{MessageQuery: messageapi.MessageQuery{Key: key}})
+	if len(out.Messages) == 0 {
+		out.Scope.Similar = l.similarKeys(ctx, key)
 	}
-	l.addDeadLetters(ctx, q, &out)
-	slices.SortFunc(out.Messages, func(a, b messageapi.Message) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.ID, b.ID)) })
-	out.Messages = withoutRepeatedRecords(out.Messages)
+	out.Messages = withoutRepeatedRecords(withoutRepeatedLetters(out.Messages))
 	if excess := len(out.Messages) - maxTimelineMessages; excess > 0 {
 		omitted := map[string]bool{}
 		for _, m := range out.Messages[:excess] {
@@ -46,12 +42,45 @@ func (l *Log) Timeline(ctx context.Context, key string) (messageapi.Timeline, er
 		out.Calls = slices.DeleteFunc(out.Calls, func(s messageapi.Span) bool { return omitted[s.Message] })
 	}
 	slices.SortStableFunc(out.Calls, func(a, b messageapi.Span) int { return a.Start.Compare(b.Start) })
-	l.setLifecycles(ctx, out.Messages, listQuery{}, &out.Coverage)
 	l.AddGone(ctx, messageapi.MessageQuery{}, &out.Coverage)
 	return out, nil
 }
 
-// addDeadLetters adds the dead letters that match q to a timeline, unless it has their last attempt.
+// timeline collects the attempts and the dead letters with a key, oldest first, and derives what the targets did.
+func (l *Log) timeline(ctx context.Context, key string) messageapi.Timeline {
+	q := listQuery{MessageQuery: messageapi.MessageQuery{Key: key, Limit: maxTimelineMessages}}
+	replies, coverage := queryAllNodes(ctx, l, "/messages/timeline", q, l.localTimeline)
+	out := messageapi.Timeline{Key: key, Messages: []messageapi.Message{}, Calls: []messageapi.Span{}, Coverage: coverage}
+	for _, r := range replies {
+		out.Messages, out.Calls = append(out.Messages, r.Answer.Messages...), append(out.Calls, r.Answer.Calls...)
+		out.More = out.More || r.Answer.More
+	}
+	l.addDeadLetters(ctx, q, &out)
+	slices.SortFunc(out.Messages, compareArrival)
+	l.setLifecycles(ctx, out.Messages, listQuery{}, &out.Coverage)
+	out.Deliveries = deriveDeliveries(out.Messages, l.backlogTest(ctx))
+	return out
+}
+
+func compareArrival(a, b messageapi.Message) int {
+	return cmp.Or(a.At.Compare(b.At), strings.Compare(a.ID, b.ID))
+}
+
+// addKeyResults adds what the timeline of a key shows to the first page of a search for it.
+func (l *Log) addKeyResults(ctx context.Context, key string, page *messageapi.Messages) {
+	found := l.timeline(ctx, key)
+	page.Deliveries = found.Deliveries
+	if len(found.Messages) == 0 {
+		page.Scope.Similar = l.similarKeys(ctx, key)
+	}
+	for i, m := range page.Items {
+		if j := slices.IndexFunc(found.Messages, func(other messageapi.Message) bool { return other.ID == m.ID }); j >= 0 {
+			page.Items[i].Targets, page.Items[i].Undelivered = found.Messages[j].Targets, found.Messages[j].Undelivered
+		}
+	}
+}
+
+// addDeadLetters adds the dead letters that match q to a timeline.
 func (l *Log) addDeadLetters(ctx context.Context, q listQuery, to *messageapi.Timeline) {
 	if l.cfg.DeadLetters == nil {
 		return
@@ -61,9 +90,7 @@ func (l *Log) addDeadLetters(ctx context.Context, q listQuery, to *messageapi.Ti
 		AddMissing(&to.Coverage, ODBDisplayName)
 	}
 	to.More = to.More || last != nil
-	to.Messages = append(to.Messages, slices.DeleteFunc(letters, func(letter messageapi.Message) bool {
-		return slices.ContainsFunc(to.Messages, func(m messageapi.Message) bool { return m.DeadLetter == letter.DeadLetter })
-	})...)
+	to.Messages = append(to.Messages, letters...)
 }
 
 // localTimeline returns this node's part of a timeline.

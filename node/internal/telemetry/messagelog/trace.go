@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"signalbox.internal/node/wire/messageapi"
 )
@@ -20,13 +19,13 @@ func (l *Log) Trace(ctx context.Context, cid string) (messageapi.Trace, error) {
 	}
 	if l.cfg.DeadLetters != nil && cid != "" { // a dead letter outlives its trace
 		rows, _, _ := l.deadLetterPage(ctx, listQuery{MessageQuery: messageapi.MessageQuery{CID: cid, Limit: maxTraceMessages}})
-		out.Messages = append(out.Messages, slices.DeleteFunc(rows, func(letter messageapi.Message) bool {
-			return slices.ContainsFunc(out.Messages, func(m messageapi.Message) bool { return m.DeadLetter == letter.DeadLetter })
-		})...)
+		out.Messages = append(out.Messages, rows...)
 	}
 	l.setLifecycles(ctx, out.Messages, listQuery{}, &out.Coverage)
+	out.Messages = withoutRepeatedLetters(out.Messages)
+	l.addQueueFailures(ctx, out.Messages, "")
 	l.AddGone(ctx, messageapi.MessageQuery{}, &out.Coverage)
-	slices.SortStableFunc(out.Messages, func(a, b messageapi.Message) int { return cmp.Or(a.At.Compare(b.At), strings.Compare(a.ID, b.ID)) })
+	slices.SortStableFunc(out.Messages, compareArrival)
 	slices.SortStableFunc(out.Spans, func(a, b messageapi.Span) int { return a.Start.Compare(b.Start) })
 	present := map[string]bool{}
 	for i := range out.Spans {

@@ -11,7 +11,7 @@ func TestSpansOfRecordsHaveDistinctIDs(t *testing.T) {
 	t.Parallel()
 	r := newRig(t, peertest.New(t, "one")[0], t.TempDir(), snapshotOf(t, `{}`))
 	for _, sku := range []string{"a", "b"} {
-		r.AddRecords(Origin{Run: "run", CID: "cid", Transport: TransportFile, Source: "stock.csv"}, RecordsWritten, "", []trace.Key{{Name: "sku", Value: sku}})
+		r.AddRecords(Origin{Run: "run", CID: "cid", Transport: TransportFile, Source: "stock.csv"}, Records{Outcome: RecordsWritten, Keys: []trace.Key{{Name: "sku", Value: sku}}})
 	}
 	r.waitFlushed(t)
 	got, err := r.Trace(t.Context(), "cid")

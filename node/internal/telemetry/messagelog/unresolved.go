@@ -55,7 +55,7 @@ func (counts countsByService) sorted() []Count {
 }
 
 // Unresolved counts the cluster's unresolved messages, including dead letters, sorted by service. Records that wait
-// for an approval do not count.
+// for an approval or are closed do not count.
 // It reads indexes in memory and is cheap enough to call every few seconds. The coverage names the
 // nodes whose messages are missing or incomplete.
 func (l *Log) Unresolved(ctx context.Context) ([]Count, api.Coverage) {
@@ -142,7 +142,7 @@ func (l *Log) countDeadLetters(ctx context.Context, into countsByService) (err e
 	defer l.deadLetterCounts.mu.Unlock()
 	next := map[string]Count{}
 	for id, n := range l.cfg.DeadLetters.Counts() {
-		if deadletter.IsApprovalOwner(id) {
+		if !deadletter.HoldsFailures(id) {
 			continue
 		}
 		c := l.deadLetterCounts.byChannel[id]

@@ -92,6 +92,10 @@ func (h deadLetter) resendWith(ctx context.Context, req actionRequest, kind lett
 		return resendResponse{Resent: c.Resends[i].Result}
 	}
 	out := resendResponse{Resent: messageapi.Resent{ID: req.ID, Outcome: messageapi.OutcomeSkipped, Was: c.CID, Service: c.Service}}
+	if req.Bulk && c.IsClosed() { // only its ID resends it
+		out.AlreadyResolved, out.Resolved = true, true
+		return out
+	}
 	if req.DryRun {
 		out.Message = new(messagelog.ListedLetter(c.Letter))
 	}

@@ -27,10 +27,12 @@ func (groups groupsByCause) add(g messageapi.FailureGroup) {
 		return
 	}
 	count, first := existing.Count+g.Count, slices.MinFunc([]time.Time{existing.First, g.First}, time.Time.Compare)
+	newer, older := existing.Keys, g.Keys
 	if g.Last.After(existing.Last) {
+		newer, older = older, newer
 		*existing = g
 	}
-	existing.Count, existing.First = count, first
+	existing.Count, existing.First, existing.Keys = count, first, messagelog.AppendGroupKeys(newer, older)
 }
 
 // Groups returns the cluster's unresolved messages grouped by cause.
@@ -98,7 +100,9 @@ func deadLetterGroups(ctx context.Context, q messageapi.FailureGroupQuery, eachL
 	defer cancel()
 	all, until := groupsByCause{}, time.Now().Add(messagelog.PeerTimeout)
 	err = eachLetter(ctx, func(d deadletter.Letter) bool {
-		if g := messagelog.GroupOf(messagelog.MessageOfLetter(d)); (q.Service == "" || d.Service == q.Service) && (q.Cause == "" || g.Cause == q.Cause) {
+		g := messagelog.GroupOf(messagelog.ListedLetter(d))
+		isSelected := (q.Service == "" || d.Service == q.Service) && (q.Cause == "" || g.Cause == q.Cause)
+		if isSelected && deadletter.HoldsFailures(d.ChannelID) {
 			all.add(g)
 			out.Total++
 		}

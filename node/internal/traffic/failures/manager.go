@@ -14,6 +14,7 @@ import (
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/scheduler"
 )
 
 // Config configures a Manager. Fields are required unless their comment says otherwise.
@@ -33,6 +34,8 @@ type Config struct {
 	// LastWrite returns when an integration read the latest input that may have overwritten data. found is false for
 	// any other package, and logged if a resend is not known to compare keys. It can be nil.
 	LastWrite func(ctx context.Context, integration string) (last time.Time, found, logged bool, err error)
+	// RepairRun stores that the message of a job's run is resolved, and reports whether it has. It can be nil.
+	RepairRun func(context.Context, scheduler.Repair) bool
 	// RestoredAt returns when the ODB last returned to an earlier state, or the zero time. It can be nil.
 	RestoredAt func(context.Context) (time.Time, error)
 }

@@ -35,10 +35,14 @@ func (h storedAttempt) resend(ctx context.Context, req actionRequest) resendResp
 func (h storedAttempt) discard(ctx context.Context, req actionRequest) messageapi.Discarded {
 	_, unlock, err := h.lock("")
 	defer unlock()
+	ctx = context.WithoutCancel(ctx)
 	if err == nil {
-		err = h.saveDiscard(context.WithoutCancel(ctx), req, false, false)
+		err = h.saveDiscard(ctx, req, false, false)
 	}
-	return discardResult(h.t.Service, "", err)
+	if err != nil {
+		return discardResult(h.t.Service, "", err)
+	}
+	return discardResult(h.t.Service, h.f.repairRun(ctx, h.t, req.By, ""), nil)
 }
 
 // prepare checks that the stored copy is complete.
@@ -127,6 +131,11 @@ func (f *Manager) resendLocked(ctx context.Context, t *messagelog.Entry, req act
 	out.Warning = strings.Join(r.warnings, "; ")
 	if err := f.log.SaveAction(ctx, t, req.action(*out)); err != nil {
 		f.cfg.Log.WarnContext(ctx, "cannot record outcome of resent message", "cid", out.CID, "error", err)
+	}
+	if err == nil && out.Outcome == messageapi.OutcomeDone {
+		if warning := f.repairRun(ctx, t, req.By, out.CID); warning != "" {
+			out.Warning = strings.Join(append(r.warnings, warning), "; ")
+		}
 	}
 	return err
 }

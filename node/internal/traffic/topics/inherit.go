@@ -7,6 +7,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"signalbox.internal/node/trace"
+	"signalbox.internal/odb"
 )
 
 // maxUnmatchedValues is how many values of one key name a message inherits if its body contains none of them.
@@ -33,6 +34,27 @@ func inheritedKeys(keys []trace.Key, body []byte) []trace.Key {
 	return slices.DeleteFunc(slices.Clone(keys), func(key trace.Key) bool {
 		return !inBody[key.Value] && (matched[key.Name] || values[key.Name] > maxUnmatchedValues)
 	})
+}
+
+// withRecordKeys returns the keys of a record, and the inherited keys with other names. mask hides secrets.
+func withRecordKeys(inherited, ofRecord []trace.Key, mask func(string) string) []trace.Key {
+	if len(ofRecord) == 0 {
+		return inherited
+	}
+	var all trace.Keys
+	names := map[string]bool{}
+	for _, key := range ofRecord {
+		if odb.CheckKeyName(key.Name) == nil {
+			names[key.Name] = true
+			all.Add(trace.Key{Name: key.Name, Value: mask(key.Value)})
+		}
+	}
+	for _, key := range inherited {
+		if !names[key.Name] {
+			all.Add(key)
+		}
+	}
+	return all.List
 }
 
 // collectValues adds the strings and numbers in v, down to depth levels, to a set.

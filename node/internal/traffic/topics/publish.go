@@ -45,13 +45,14 @@ func (m *Manager) opPublish(ctx context.Context, c *service.Call, args json.RawM
 		Key   string          `json:"key"`
 		Delay string          `json:"delay"`
 		Zato  *Properties     `json:"zato"` // set by the Zato shim
+		Keys  []trace.Key     `json:"keys"` // set by the queue of an integration's target: those of the message's record
 	}
 	if err := service.DecodeArgs(opPublish, args, &in); err != nil {
 		return nil, err
 	}
 	span := c.BeginOperation(in.Topic[:min(len(in.Topic), 4*odb.MaxName)], opPublish)
 	origin := traceOriginOf(c, span) //nolint:contextcheck // Lead only writes headers
-	origin.Keys = inheritedKeys(c.Keys(), in.Body)
+	origin.Keys = withRecordKeys(inheritedKeys(c.Keys(), in.Body), in.Keys, c.Mask)
 	if in.Zato != nil {
 		in.Zato.Publisher, in.Zato.External = c.Service, false
 	}

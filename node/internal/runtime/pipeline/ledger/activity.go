@@ -23,13 +23,14 @@ const (
 func sum(a, b integrationapi.Counts, factor int64) integrationapi.Counts {
 	return integrationapi.Counts{
 		Read: a.Read + factor*b.Read, Written: a.Written + factor*b.Written, Skipped: a.Skipped + factor*b.Skipped, Rejected: a.Rejected + factor*b.Rejected,
-		Removed: a.Removed + factor*b.Removed, Repeated: a.Repeated + factor*b.Repeated,
+		Removed: a.Removed + factor*b.Removed, Repeated: a.Repeated + factor*b.Repeated, Asked: a.Asked + factor*b.Asked,
 	}
 }
 
 // balanced counts a resent record as read once more if it no longer counts as rejected.
 func balanced(c integrationapi.Counts) integrationapi.Counts {
 	excess := min(c.Rejected, 0)
+	c.Asked = max(c.Asked, 0)
 	return sum(c, integrationapi.Counts{Read: excess, Rejected: excess}, -1)
 }
 
@@ -49,6 +50,8 @@ type activity struct {
 type listedRun struct {
 	integrationapi.Run
 	Resent integrationapi.Counts `json:"resent,omitzero"` // the effect of its resent records
+	// Touched is set once an attempt has failed after a target may have received a record.
+	Touched bool `json:"touched,omitempty"`
 }
 
 func (r listedRun) counts() integrationapi.Counts { return balanced(sum(r.Counts, r.Resent, 1)) }
@@ -93,7 +96,7 @@ func (p *updates) add(u update) {
 			u.input, u.version = earlier.input, earlier.version
 		}
 		u.replayOf = cmp.Or(u.replayOf, earlier.replayOf)
-		u.Resent = sum(u.Resent, earlier.Resent, 1)
+		u.Resent, u.Touched = sum(u.Resent, earlier.Resent, 1), u.Touched || earlier.Touched
 		if earlier.State != "" {
 			u.counted = earlier.counted
 		}
@@ -135,7 +138,7 @@ func (s *activity) apply(u update) {
 	case !u.Started.After(s.Unlisted): // it may have been listed
 		before.Counts = u.counted
 	}
-	after := listedRun{Run: u.Run, Resent: sum(before.Resent, u.Resent, 1)}
+	after := listedRun{Run: u.Run, Resent: sum(before.Resent, u.Resent, 1), Touched: before.Touched || u.Touched}
 	if u.State == "" || u.Updated.Before(before.Updated) && u.Node != before.Node {
 		after.Run = before.Run
 	}
@@ -173,12 +176,14 @@ func (l *Ledger) publish(a *attempt, state, failure string) {
 	a.published = integrationapi.Run{
 		ID: a.ID, State: state, CID: a.origin.CID, Node: l.cfg.Node, File: a.file, Started: a.Started.UTC(), Updated: l.cfg.Now().UTC(),
 		Counts: a.Counts, Error: failure, Invalid: a.invalid, Rejection: a.rejection, Missing: a.missing, NotRemoved: a.notRemoved,
+		Untouched: a.untouched,
 	}
 	if state == integrationapi.RunRunning {
 		a.published.Reread = a.reread
 	}
+	touched := state != integrationapi.RunRunning && state != integrationapi.RunDone && !a.untouched
 	l.updatesOf(a.generation).add(update{
-		listedRun: listedRun{Run: a.published}, counted: counted, version: a.origin.Version, input: a.deliveredInput(state), replayOf: a.replayOf(),
+		listedRun: listedRun{Run: a.published, Touched: touched}, counted: counted, version: a.origin.Version, input: a.deliveredInput(state), replayOf: a.replayOf(),
 	})
 	if a.Bulk && state != integrationapi.RunRunning {
 		l.flushSoon()
@@ -193,11 +198,13 @@ func (l *Ledger) countResent(a *attempt) {
 	record := a.claim.Record
 	resolved := max(record.Count-a.Counts.Rejected, 0)
 	written := min(a.Counts.Written, resolved)
+	resent := integrationapi.Counts{Written: written, Skipped: resolved - written, Rejected: -resolved}
+	if record.Asked {
+		resent.Asked = -resolved
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.updatesOf(generation{record.Integration, a.revision}).add(update{listedRun: listedRun{
-		Run: integrationapi.Run{ID: record.Run}, Resent: integrationapi.Counts{Written: written, Skipped: resolved - written, Rejected: -resolved},
-	}})
+	l.updatesOf(generation{record.Integration, a.revision}).add(update{listedRun: listedRun{Run: integrationapi.Run{ID: record.Run}, Resent: resent}})
 	l.flushSoon()
 }
 

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -70,9 +71,12 @@ func (l *Ledger) markEqual(ctx context.Context, integration, version string) err
 	return errors.Join(errs...)
 }
 
-// Decline rejects a waiting record. Errors are as in [Ledger.Approve].
+// Decline closes a waiting record without delivering it. Errors are as in [Ledger.Approve].
 func (l *Ledger) Decline(ctx context.Context, integration string, d integrationapi.RecordDecision, account string) error {
-	return l.decideRecord(ctx, "decline record", integration, d, func(r *deadletter.Record) { l.deny(r, declined, account) })
+	return l.decideRecord(ctx, "decline record", integration, d, func(r *deadletter.Record) {
+		l.deny(r, declined, account)
+		r.Closed = &messageapi.Resolution{How: messageapi.ResolvedByDecline, At: l.cfg.Now().UTC(), By: account}
+	})
 }
 
 func (l *Ledger) deny(r *deadletter.Record, reason reject.Reason, account string) {
@@ -97,6 +101,8 @@ func (l *Ledger) decideRecord(ctx context.Context, op, integration string, d int
 		switch {
 		case r == nil || r.Integration != integration:
 			return odb.Errorf(odb.Invalid, op, d.ID, "it is not a record of the integration %s", integration)
+		case r.Closed != nil && r.Declined:
+			return conflict("it has already been declined")
 		case r.Question == nil:
 			return conflict("it no longer waits for an approval, and is listed as a rejected record")
 		case r.Question.Version != d.Version:

@@ -46,6 +46,9 @@ type attempt struct {
 	canceled <-chan struct{} // of its call, as of the last commit
 
 	redactedKeys []string
+	targets      []store.Target
+	routes       routes
+	untouched    bool // see [store.End.Untouched]
 
 	intents intentState
 
@@ -133,6 +136,7 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, in store.Start) (ou
 		c.MarkConfidential()
 		a.redactedKeys = l.redactedKeys(a.origin.Channel, in.KeyPaths)
 	}
+	a.targets, out.RedactedKeys = in.Targets, a.redactedKeys
 	l.register(ctx, c, a)
 	if err := l.checkPosition(a, &out); err != nil {
 		return out, err

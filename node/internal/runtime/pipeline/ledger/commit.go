@@ -132,7 +132,7 @@ func (l *Ledger) count(a *attempt, in store.Commit) {
 	}
 	next := integrationapi.Counts{
 		Written: int64(in.Counts.Written), Skipped: int64(in.Counts.Skipped), Rejected: int64(in.Counts.Rejected),
-		Removed: int64(in.Counts.Removed), Repeated: int64(in.Counts.Repeated),
+		Removed: int64(in.Counts.Removed), Repeated: int64(in.Counts.Repeated), Asked: int64(in.Counts.Asked),
 	}
 	succeeded := in.End != nil && !in.End.Failed
 	next.Read = next.Written + next.Skipped + next.Rejected // omits records that have no outcome yet
@@ -200,6 +200,7 @@ func (l *Ledger) end(ctx context.Context, a *attempt, e *store.End) error {
 	if a.dirty = a.stored || a.Bulk || mustNotRepeat && a.hasStableID(); a.dirty {
 		_ = l.saveWith(ctx, a.progress, l.writeInGroup) // retried in the background
 	}
+	l.supersedeEarlier(ctx, a, e)
 	l.publish(a, integrationapi.RunDone, "")
 	l.listFile(ctx, a)
 	return nil
@@ -221,6 +222,7 @@ func (l *Ledger) fail(ctx context.Context, a *attempt, e *store.End) {
 	if len(e.Missing) > 0 && a.claim == nil {
 		l.noteChange(a, e.Missing, a.ID, l.sampleOf(a, e.Records))
 	}
+	a.untouched = e.Untouched && a.Counts.Written+a.Counts.Removed == 0
 	a.invalid = l.citeInvalid(a, e.Records)
 	a.rejection = e.Rejection.Map(l.visibleReason)
 	if len(e.Records) == 1 && strings.HasSuffix(e.Error, e.Records[0].Reason) { // the error states nothing else

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"signalbox.internal/node/internal/runtime/pipeline/store"
+	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/node/trace"
 )
@@ -22,48 +23,84 @@ func listKeys(k store.Keys) (all []trace.Key) {
 }
 
 // indexKeys makes the records of a commit searchable. The message itself gets only the keys of records that
-// share its outcome.
+// share its outcome and their route.
 func (l *Ledger) indexKeys(a *attempt, in store.Commit) {
-	log := l.cfg.Messages()
-	written, skipped, unprocessed := listKeys(in.Keys.Written), listKeys(in.Keys.Skipped), listKeys(in.Keys.Unprocessed)
-	track := func(keys []trace.Key) { a.call.Exchange.Track(log.VisibleKeys(a.origin.Channel, keys)...) }
+	log, keys := l.cfg.Messages(), in.Keys
 	first, reason := !a.indexed, "the run failed before this record was delivered"
-	a.indexed = a.indexed || len(written)+len(skipped)+len(unprocessed)+len(in.Rejected) > 0
+	a.indexed = a.indexed || countKeys(keys.Written)+countKeys(keys.Skipped)+countKeys(keys.Unprocessed)+len(in.Rejected) > 0
+	a.noteRoutes(in)
 	switch e := in.End; {
 	case e == nil:
 	case !e.Failed:
-		if first && len(written) <= maxTracked {
-			track(written)
-			written = nil
+		if first && len(keys.Written) == 1 && countKeys(keys.Written) <= maxTracked {
+			keys.Written = l.track(a, keys.Written)
 		}
 	case a.claim != nil: // the resend has the record's keys
 		return
 	case first && isOneRecord(in) && !a.Bulk:
-		track(unprocessed)
+		keys.Unprocessed = l.track(a, keys.Unprocessed)
 		for _, r := range e.Records {
-			track(listKeys(r.Keys))
+			l.track(a, store.RoutedKeys{r.Route: r.Keys})
 		}
-		unprocessed = nil
 	default:
 		reason += ": " + l.visibleReason(e.Error)
 		for _, r := range e.Records {
-			log.AddRecords(a.origin, messagelog.RecordsRejected, l.describe(a, r).String(), listKeys(r.Keys))
+			record := l.describe(a, r)
+			log.AddRecords(a.origin, messagelog.Records{
+				Outcome: messagelog.RecordsRejected, Reason: record.String(), Keys: listKeys(r.Keys), Targets: record.Targets,
+				Rejection: deadletter.Letter{Record: record}.RejectionOf(),
+			})
 		}
 	}
-	log.AddRecords(a.origin, messagelog.RecordsWritten, "", written)
-	log.AddRecords(a.origin, messagelog.RecordsSkipped, "", skipped)
-	log.AddRecords(a.origin, messagelog.RecordsUnprocessed, reason, unprocessed)
+	l.addRecords(a, messagelog.RecordsWritten, "", keys.Written)
+	l.addRecords(a, messagelog.RecordsSkipped, "", keys.Skipped)
+	l.addRecords(a, messagelog.RecordsUnprocessed, reason, keys.Unprocessed)
+}
+
+// track adds keys to the attempt's own message, and returns those that also need an entry: the message of a nested call
+// can have other records, so it does not state their targets.
+func (l *Ledger) track(a *attempt, all store.RoutedKeys) store.RoutedKeys {
+	for route, keys := range all {
+		visible := l.cfg.Messages().VisibleKeys(a.origin.Channel, listKeys(keys))
+		a.call.Exchange.Track(visible...)
+		if len(visible) > 0 && !a.call.Nested() {
+			a.call.Exchange.SetTargets(a.targetsOf(route))
+		}
+	}
+	if a.call.Nested() {
+		return all
+	}
+	return nil
+}
+
+func (l *Ledger) addRecords(a *attempt, outcome, reason string, all store.RoutedKeys) {
+	for _, route := range slices.Sorted(maps.Keys(all)) {
+		if keys := listKeys(all[route]); len(keys) > 0 {
+			l.cfg.Messages().AddRecords(a.origin, messagelog.Records{Outcome: outcome, Reason: reason, Keys: keys, Targets: a.targetsOf(route)})
+		}
+	}
+}
+
+func countKeys(all store.RoutedKeys) (n int) {
+	for _, keys := range all {
+		for _, values := range keys {
+			n += len(values)
+		}
+	}
+	return n
 }
 
 // isOneRecord reports whether the last commit of a failed attempt has the keys of at most one record.
 func isOneRecord(in store.Commit) bool {
 	n := len(in.End.Records) + len(in.Rejected)
-	for _, k := range []store.Keys{in.Keys.Written, in.Keys.Skipped, in.Keys.Unprocessed} {
-		most := 0
-		for _, values := range k {
-			most = max(most, len(values))
+	for _, all := range []store.RoutedKeys{in.Keys.Written, in.Keys.Skipped, in.Keys.Unprocessed} {
+		for _, keys := range all {
+			most := 0
+			for _, values := range keys {
+				most = max(most, len(values))
+			}
+			n += most
 		}
-		n += most
 	}
 	return n <= 1
 }

@@ -84,7 +84,10 @@ type Ledger struct {
 
 	requests map[string][]*activeRequest // by fingerprint
 
-	superseded map[string]int // the attempts to discard a message, by its correlation ID
+	superseded map[string]int // the attempts to discard a message, by its ID or correlation ID
+
+	overwriting map[string]bool            // the integrations that may have superseded rejected records
+	replaced    map[replacedRuns]time.Time // those that started before that time
 }
 
 // New returns a ledger.
@@ -95,8 +98,8 @@ func New(cfg Config) *Ledger {
 		queues: map[string]*turnQueue{}, stopping: make(chan struct{}),
 		writes:     writeLogs{unsaved: map[string]writes{}, loaded: map[string]*loadedWrites{}},
 		groups:     commitGroups{latest: map[string]*commitGroup{}},
-		superseded: map[string]int{},
-		requests:   map[string][]*activeRequest{},
+		superseded: map[string]int{}, overwriting: map[string]bool{}, replaced: map[replacedRuns]time.Time{},
+		requests: map[string][]*activeRequest{},
 		CounterVec: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "signalbox_integration_records_total", Help: "Records that integrations have read on this node, by their first outcome: written, skipped or rejected.",
 		}, []string{"integration", "outcome"}),
@@ -111,6 +114,7 @@ func (l *Ledger) Run(ctx context.Context) error {
 	defer pruner.Wait()
 	pruner.Go(func() { l.adoptMemories(ctx) })
 	pruner.Go(func() { l.expireQuestions(ctx) })
+	pruner.Go(func() { l.closeSupersededRecords(ctx) })
 	pruner.Go(func() {
 		for backoff.Sleep(ctx, pruneEvery) {
 			if err := errors.Join(l.prune(ctx), l.memory.Prune(ctx), l.memory.PrunePositions(ctx)); err != nil {
@@ -133,6 +137,7 @@ func (l *Ledger) store(ctx context.Context, timeout time.Duration) {
 	if err := errors.Join(l.flush(ctx), l.flushWrites(ctx), l.saveUnsaved(ctx)); err != nil {
 		l.cfg.Log.DebugContext(ctx, "cannot store the runs of integrations; will retry", "error", err)
 	}
+	l.findReplacedRuns(ctx)
 	l.discardSuperseded(ctx)
 }
 

@@ -244,8 +244,8 @@ func (l *Ledger) DismissWithheld(ctx context.Context, integration, id string) (f
 	return found, err
 }
 
-// discardSuperseded resolves the failed messages whose question a later run has ended. They have delivered all
-// their records. One that cannot be discarded stays in the list of failed messages.
+// discardSuperseded resolves the failed messages that a later run has replaced, or whose question it has ended.
+// One that cannot be discarded stays in the list of failed messages.
 func (l *Ledger) discardSuperseded(ctx context.Context) {
 	l.mu.Lock()
 	cids := slices.Collect(maps.Keys(l.superseded))

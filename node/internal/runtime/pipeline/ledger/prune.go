@@ -4,11 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"signalbox.internal/node/internal/platform/smallstate"
+	"signalbox.internal/node/internal/storage/deadletter"
 	"signalbox.internal/node/internal/telemetry/messagelog"
 	"signalbox.internal/odb"
 )
@@ -34,14 +36,15 @@ func (h *header) hasExpired(now time.Time, hasUnresolved func(*header) bool) boo
 	}
 }
 
-// prune deletes the progress of runs that will not be attempted again. One node does so in each period.
+// prune deletes the progress of runs that will not be attempted again, and old closed records. One node does so in each period.
 func (l *Ledger) prune(ctx context.Context) error {
 	digests, err := smallstate.IntegrationProgress.Suffixes(ctx, l.cfg.Cursors)
 	if err != nil {
 		return err
 	}
 	logs, err := smallstate.IntegrationWrites.Suffixes(ctx, l.cfg.Cursors)
-	if err != nil || len(digests)+len(logs) == 0 || l.cfg.Snapshot().Pause() != nil {
+	hasClosed := slices.ContainsFunc(slices.Collect(maps.Keys(l.cfg.Letters.Counts())), deadletter.IsClosedOwner)
+	if err != nil || len(digests)+len(logs) == 0 && !hasClosed || l.cfg.Snapshot().Pause() != nil {
 		return err
 	}
 	if _, err := smallstate.PruneLease.Take(ctx, l.cfg.Leases, odb.NewID(), pruneEvery-time.Minute); err != nil {
@@ -58,7 +61,7 @@ func (l *Ledger) prune(ctx context.Context) error {
 		return len(coverage.Missing) > 0 || waiting[service] || slices.ContainsFunc(unresolved, isOwn)
 	}
 	hasUnresolved := func(h *header) bool { return hasMessages(h.Service) || isFailedFile(h.FileChannel, h.FileMessage) }
-	err = l.pruneWrites(ctx, logs, hasMessages)
+	err = errors.Join(l.pruneWrites(ctx, logs, hasMessages), l.pruneClosed(ctx))
 	for _, id := range digests {
 		err = errors.Join(err, l.pruneCursor(ctx, smallstate.IntegrationProgress.For(id), hasUnresolved))
 	}

@@ -44,8 +44,8 @@ func (l *Ledger) isResolvedRecord(ctx context.Context, id string) bool {
 	if !ok {
 		return false
 	}
-	_, _, err := l.cfg.Letters.Get(ctx, key)
-	return odb.KindOf(err) == odb.NotFound
+	d, _, err := l.cfg.Letters.Get(ctx, key)
+	return odb.KindOf(err) == odb.NotFound || d.IsClosed()
 }
 
 // Activities returns the activity of each integration that has run, by name. Runs on other nodes appear within
@@ -63,7 +63,7 @@ func (l *Ledger) Activities(ctx context.Context) (map[string]integrationapi.Acti
 		a := integrationapi.Activity{Total: balanced(s.Total), Unresolved: unresolved[deadletter.RecordOwner(s.Name)], Runs: []integrationapi.Run{}}
 		a.AwaitingApproval = unresolved[deadletter.ApprovalOwner(s.Name)]
 		for _, r := range s.Runs {
-			r.Counts = r.counts()
+			r.Counts, r.Untouched = r.counts(), r.Untouched && !r.Touched
 			if r.State == integrationapi.RunRunning && l.cfg.Now().Sub(r.Updated) > silentFor {
 				r.State = integrationapi.RunInterrupted
 			}
@@ -87,18 +87,45 @@ type RejectedQuery struct {
 }
 
 func (q RejectedQuery) matches(d deadletter.Letter) bool {
-	isKey := func(k trace.Key) bool { return k.Value == q.Search || k.Name+"="+k.Value == q.Search }
+	isKey := func(k trace.Key) bool {
+		return strings.EqualFold(k.Value, q.Search) || strings.EqualFold(k.Name+"="+k.Value, q.Search)
+	}
 	return (q.Run == "" || d.Record.Run == q.Run) &&
 		(slices.ContainsFunc(d.Keys, isKey) || strings.Contains(strings.ToLower(d.Record.File+"\n"+d.Record.Reason), strings.ToLower(q.Search)))
 }
 
-// Rejected returns a page of rejected records.
+// Rejected returns a page of rejected records. The closed ones follow all others.
 func (l *Ledger) Rejected(ctx context.Context, q RejectedQuery) (integrationapi.RejectedRecords, error) {
-	const maxScanTime = 10 * time.Second
-	out, letters := integrationapi.RejectedRecords{Items: []integrationapi.RejectedRecord{}}, deadletter.Query{Integration: q.Integration}
+	const closedPrefix = "closed:" // starts the position of a page of closed records
+	q.Limit = cmp.Or(q.Limit, pageSize)
 	if q.AwaitingApproval {
-		letters.Owner = deadletter.ApprovalOwner(q.Integration)
+		return l.recordsOf(ctx, deadletter.ApprovalOwner(q.Integration), q)
 	}
+	var open integrationapi.RejectedRecords
+	after, isClosed := strings.CutPrefix(q.After, closedPrefix)
+	if !isClosed {
+		var err error
+		if open, err = l.recordsOf(ctx, deadletter.RecordOwner(q.Integration), q); err != nil || open.Next != "" {
+			return open, err
+		}
+		after = ""
+	}
+	q.After, q.Limit = after, q.Limit-len(open.Items)
+	page, err := l.recordsOf(ctx, deadletter.ClosedOwner(q.Integration), q)
+	page.Items = append(append([]integrationapi.RejectedRecord{}, open.Items...), page.Items...)
+	if page.Next != "" {
+		page.Next = closedPrefix + strings.TrimPrefix(page.Next, startOfList)
+	}
+	return page, err
+}
+
+// startOfList is the position that follows a page without room for any record.
+const startOfList = "start"
+
+// recordsOf returns a page of one owner's records.
+func (l *Ledger) recordsOf(ctx context.Context, owner string, q RejectedQuery) (integrationapi.RejectedRecords, error) {
+	const maxScanTime = 10 * time.Second
+	out, letters := integrationapi.RejectedRecords{Items: []integrationapi.RejectedRecord{}}, deadletter.Query{Owner: owner}
 	if q.After != "" {
 		var ok bool
 		if letters.AfterAt, letters.AfterKey, ok = messagelog.ParseLetterID(q.After); !ok {
@@ -109,8 +136,8 @@ func (l *Ledger) Rejected(ctx context.Context, q RejectedQuery) (integrationapi.
 	err := l.cfg.Letters.Each(ctx, letters, func(d deadletter.Letter) bool {
 		d.Record = cmp.Or(d.Record, &deadletter.Record{Reason: d.Error}) // it is unreadable
 		matches := q.matches(d)
-		if matches && len(out.Items) == cmp.Or(q.Limit, pageSize) || last != "" && time.Since(start) > maxScanTime {
-			out.Next = last
+		if matches && len(out.Items) == q.Limit || last != "" && time.Since(start) > maxScanTime {
+			out.Next = cmp.Or(last, startOfList)
 			return false
 		}
 		last = messagelog.LetterID(d)
@@ -128,6 +155,9 @@ func recordOf(d deadletter.Letter) integrationapi.RejectedRecord {
 		ID: messagelog.LetterID(d), Run: r.Run, At: d.At.UTC(), File: r.File, Line: r.Line, Count: r.Count, Stage: r.Stage, Reason: r.Reason,
 		Missing: r.Missing, Delivered: r.Delivered, Held: r.Held, Keys: map[string][]string{}, Cause: r.KnownCause(),
 		Question: r.Question.API(),
+	}
+	if r.Closed != nil {
+		out.Closed = r.Closed.How
 	}
 	for _, k := range d.Keys {
 		out.Keys[k.Name] = append(out.Keys[k.Name], k.Value)

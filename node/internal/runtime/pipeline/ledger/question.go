@@ -49,7 +49,7 @@ func (a *attempt) describeResend(ctx context.Context) (*store.Resend, error) {
 // content, because an approval must deliver what was asked about.
 func (l *Ledger) askAgain(c *deadletter.Claim, message *connector.Delivery, r store.Rejection) error {
 	record, earlier := c.Record, c.Record.Question
-	record.Question, record.Declined = nil, false
+	record.Question, record.Declined, record.Closed = nil, false, nil
 	if r.Question == nil {
 		return nil
 	}
@@ -77,6 +77,7 @@ func continueQuestion(next, earlier *deadletter.Record) {
 	case earlier.Declined, slices.Contains(earlier.Approved, asked.ID):
 		next.Stage, next.Reason, next.Cause, next.Missing = earlier.Stage, earlier.Reason, earlier.Cause, earlier.Missing
 		next.Question, next.Approved, next.Declined = earlier.Question, earlier.Approved, earlier.Declined
+		next.Closed = earlier.Closed
 	case earlier.Question != nil:
 		asked.Since, asked.Due = earlier.Question.Since, earlier.Question.Due
 	}

@@ -22,7 +22,7 @@ func (l *Ledger) redactedKeys(channel string, paths map[string]string) (names []
 
 // withoutRedactedKeys returns a copy of a commit that lacks those business keys.
 func (l *Ledger) withoutRedactedKeys(a *attempt, in store.Commit) store.Commit {
-	in.Keys = store.OutcomeKeys{Written: a.unredacted(in.Keys.Written), Skipped: a.unredacted(in.Keys.Skipped), Unprocessed: a.unredacted(in.Keys.Unprocessed)}
+	in.Keys = store.OutcomeKeys{Written: a.unredactedAll(in.Keys.Written), Skipped: a.unredactedAll(in.Keys.Skipped), Unprocessed: a.unredactedAll(in.Keys.Unprocessed)}
 	in.Rejected = l.redactRejections(a, in.Rejected)
 	if in.End != nil && len(in.End.Records) > 0 {
 		end := *in.End
@@ -41,6 +41,17 @@ func (l *Ledger) redactRejections(a *attempt, rejected []store.Rejection) []stor
 		}
 	}
 	return rejected
+}
+
+func (a *attempt) unredactedAll(all store.RoutedKeys) store.RoutedKeys {
+	if len(a.redactedKeys) == 0 {
+		return all
+	}
+	visible := store.RoutedKeys{}
+	for route, keys := range all {
+		visible[route] = a.unredacted(keys)
+	}
+	return visible
 }
 
 func (a *attempt) unredacted(keys store.Keys) store.Keys {

@@ -107,7 +107,7 @@ func (l *Ledger) describe(a *attempt, r store.Rejection) *deadletter.Record {
 		Integration: a.integration, ChannelID: a.channelID, Run: a.ID, ID: r.ID, Count: int64(max(r.Count, 1)),
 		File: textlimit.Bytes(cmp.Or(validText(r.File), a.file), 300), Line: r.Line, Stage: r.Stage, Missing: limitNames(r.Missing),
 		Delivered: slices.Clone(r.Delivered), Reason: l.visibleReason(r.Reason), Read: a.read, Replayed: a.replayedThrough(), Origin: r.Origin,
-		Cause: base.CauseWith(r.Code, r.Params, l.visibleReason),
+		Cause: base.CauseWith(r.Code, r.Params, l.visibleReason), Targets: a.targetsOf(r.Route), Overwrites: digestsOf(r.Overwrites), Asked: r.Question != nil,
 	}
 }
 
@@ -193,6 +193,10 @@ func (l *Ledger) rejectAgain(ctx context.Context, a *attempt, r store.Rejection)
 		next.Reason, next.Cause = record.Reason, record.Cause
 	}
 	record.Stage, record.Reason, record.Cause, record.Missing, record.Delivered = next.Stage, next.Reason, next.Cause, next.Missing, next.Delivered
+	record.Targets = next.Targets
+	if !a.isCorrected() || r.Question != nil { // otherwise they are not those of the stored content
+		record.Overwrites = next.Overwrites
+	}
 	a.claim.SyncWithRecord()
 	if message.Meta, err = metaOf(r.State); err != nil {
 		return err

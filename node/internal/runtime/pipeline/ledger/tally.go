@@ -60,7 +60,7 @@ func (t Tally) Mark() TallyMark {
 	return mark
 }
 
-// Since counts the records of the attempts that started after a mark.
+// Since counts the records of the attempts that started after a mark. It omits those for which a check has asked for an approval.
 func (t Tally) Since(mark TallyMark) (counts integrationapi.Counts) {
 	for _, r := range t.activity.Runs {
 		if earlier, known := mark.Unfinished[r.ID]; r.Updated.After(mark.At) && (!known || earlier.CID != r.CID) {
@@ -70,9 +70,9 @@ func (t Tally) Since(mark TallyMark) (counts integrationapi.Counts) {
 	if t.activity.Unlisted.After(mark.At) { // only the total has all runs, but resends reduce its rejections
 		total := sum(t.activity.Total, mark.Total, -1)
 		counts.Written, counts.Skipped = max(counts.Written, total.Written), max(counts.Skipped, total.Skipped)
-		counts.Rejected = max(counts.Rejected, total.Rejected)
+		counts.Rejected, counts.Asked = max(counts.Faulty(), total.Faulty()), 0
 	}
-	return integrationapi.Counts{Written: max(counts.Written, 0), Skipped: max(counts.Skipped, 0), Rejected: max(counts.Rejected, 0)}
+	return integrationapi.Counts{Written: max(counts.Written, 0), Skipped: max(counts.Skipped, 0), Rejected: counts.Faulty()}
 }
 
 // Between counts the records of the listed runs whose last update is between two times.

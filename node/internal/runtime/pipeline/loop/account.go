@@ -49,6 +49,8 @@ type account struct {
 	keys     keyReader
 	stateOf  func(*pipeline.Item) (*store.ResendState, error)
 	origin   string
+	outlets  []*outlet // by their index
+	route    []byte    // a buffer
 
 	pendingKeys store.OutcomeKeys // of the next commit
 	// held has the rejections until a record is valid, because otherwise the whole message fails.
@@ -60,7 +62,7 @@ type account struct {
 
 	collecting    []*outlet // the targets that deliver at the end of the run
 	collected     int       // the records that wait for them
-	collectedKeys *pipeline.Spool[store.Keys]
+	collectedKeys *pipeline.Spool[store.RoutedKeys]
 }
 
 func (a *account) count(outcome *int, count int) {
@@ -85,6 +87,7 @@ func (a *account) currentCounts() store.Counts {
 	counts := a.counts
 	counts.Read += a.sent
 	counts.Written += a.sent
+	counts.Asked = a.waiting
 	return counts
 }
 
@@ -92,7 +95,7 @@ func (a *account) currentCounts() store.Counts {
 // if a rejected one could not be resent alone.
 func (a *account) settle(items []*pipeline.Item, deferred int) error {
 	var rejected []store.Rejection
-	var collected store.Keys
+	var collected store.RoutedKeys
 	valid := deferred
 	for _, item := range items {
 		a.uncountSent(item)
@@ -135,17 +138,46 @@ func (a *account) settle(items []*pipeline.Item, deferred int) error {
 	return nil
 }
 
-func (a *account) settleValid(item *pipeline.Item, collected *store.Keys) error {
+func (a *account) settleValid(item *pipeline.Item, collected *store.RoutedKeys) error {
 	switch {
 	case item.Results == nil:
 		a.count(&a.counts.Skipped, item.Size())
-		return a.keys.add(&a.pendingKeys.Skipped, item)
+		return a.addKeys(&a.pendingKeys.Skipped, item, true)
 	case slices.ContainsFunc(a.collecting, func(o *outlet) bool { return len(item.Results[o.index]) > 0 }):
 		a.collected += item.Size()
-		return a.keys.add(collected, item)
+		return a.addKeys(collected, item, true)
 	}
 	a.count(&a.counts.Written, item.Size())
-	return a.keys.add(&a.pendingKeys.Written, item)
+	return a.addKeys(&a.pendingKeys.Written, item, true)
+}
+
+// addKeys adds the business keys of an item under its route. isFinished is as for [appendRoute].
+func (a *account) addKeys(to *store.RoutedKeys, item *pipeline.Item, isFinished bool) error {
+	a.route = appendRoute(a.route[:0], item, a.outlets, isFinished)
+	keys, known := (*to)[store.Route(a.route)]
+	if !known {
+		if *to == nil {
+			*to = store.RoutedKeys{}
+		}
+		keys = store.Keys{}
+		(*to)[store.Route(a.route)] = keys
+	}
+	return a.keys.add(&keys, item)
+}
+
+// withoutCollected returns keys under the routes that they have if the files and mails of the whole run have failed.
+func (a *account) withoutCollected(all store.RoutedKeys) store.RoutedKeys {
+	failed := store.RoutedKeys{}
+	for route, keys := range all {
+		states := []byte(route)
+		for _, o := range a.collecting {
+			if states[o.index] == store.RouteDelivered {
+				states[o.index] = store.RouteOpen
+			}
+		}
+		failed[store.Route(states)] = keys
+	}
+	return failed
 }
 
 // settleCollected records the outcome of the records in the files and mails of the whole run.
@@ -161,9 +193,9 @@ func (a *account) settleCollected(isWritten bool) error {
 		if err != nil {
 			return err
 		}
-		outcome := store.OutcomeKeys{Unprocessed: keys}
-		if isWritten {
-			outcome = store.OutcomeKeys{Written: keys}
+		outcome := store.OutcomeKeys{Written: keys}
+		if !isWritten {
+			outcome = store.OutcomeKeys{Unprocessed: a.withoutCollected(keys)}
 		}
 		if err := a.progress.commit(store.Commit{Keys: outcome}); err != nil {
 			return err
@@ -185,9 +217,9 @@ func (a *account) abandon(items []*pipeline.Item) error {
 			a.unlisted = append(a.unlisted, store.Rejection{})
 			a.unlisted[len(a.unlisted)-1], err = a.rejectionOf(item)
 		case item.Problem == nil && item.Sent:
-			err = a.keys.add(&a.pendingKeys.Written, item)
+			err = a.addKeys(&a.pendingKeys.Written, item, true)
 		default:
-			err = a.keys.add(&a.pendingKeys.Unprocessed, item)
+			err = a.addKeys(&a.pendingKeys.Unprocessed, item, false)
 		}
 		if err != nil {
 			return err
@@ -227,6 +259,10 @@ func (a *account) rejectionOf(item *pipeline.Item) (r store.Rejection, err error
 	r = store.Rejection{
 		Problem: *item.Problem, ID: item.ID, Record: item.Source, Count: item.Size(), File: meta.ShownFile(),
 		Origin: a.origin, Keys: store.Keys{}, Delivered: withLeftovers(item.Delivered, state), State: state,
+	}
+	r.Route = store.Route(appendRoute(nil, item, a.outlets, false))
+	if a.keys.run.Durable {
+		r.Overwrites = overwritesOf(a.keys.run, item, &meta, a.outlets, r.Route)
 	}
 	err = a.keys.add(&r.Keys, item)
 	return r, err

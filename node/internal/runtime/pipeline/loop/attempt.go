@@ -51,9 +51,9 @@ func newAttempt(run *pipeline.Run, in *pipeline.Integration, begun *store.Begun)
 	a := &attempt{run: run, in: in, begun: begun, plan: newPlan(in, begun), overlap: newOverlap(run.Call), stopReading: func() {}}
 	a.progress = &progress{store: run.Store, begun: begun}
 	a.account = &account{
-		progress: a.progress, stateOf: a.stateOf, origin: originOf(run, in), collecting: a.plan.lastPhase().files,
+		progress: a.progress, stateOf: a.stateOf, origin: originOf(run, in), outlets: a.plan.outlets, collecting: a.plan.lastPhase().files,
 		keys: keyReader{run: run, keys: in.Keys, metaOf: func(item *pipeline.Item) *pipeline.Meta { return a.mapper.metaOf(item) }},
-		held: pipeline.NewSpool[[]store.Rejection](run.Blobs), collectedKeys: pipeline.NewSpool[store.Keys](run.Blobs),
+		held: pipeline.NewSpool[[]store.Rejection](run.Blobs), collectedKeys: pipeline.NewSpool[store.RoutedKeys](run.Blobs),
 		// A failed replay stops that of older input, so it lists its rejections. A mirror must not remove rows without a
 		// valid record.
 		anyValid: begun.Replay && !run.Mirrors,
@@ -92,7 +92,7 @@ func (a *attempt) execute(input any) (store.Counts, error) {
 	if err != nil {
 		return store.Counts{}, a.fail(a.withDeliveryNote(a.run.Conceal(err)), input)
 	}
-	err = a.account.commit(store.Commit{End: &store.End{Once: a.delivery.once, Position: advance}})
+	err = a.account.commit(store.Commit{End: &store.End{Once: a.delivery.once, Position: advance, Replaces: a.replacesEarlierRuns()}})
 	return a.account.counts, err
 }
 
@@ -210,7 +210,7 @@ func (a *attempt) start(run *pipeline.Run) (err error) {
 	comparison := a.mapper.comparison
 	a.delivery = &delivery{
 		plan: a.plan, run: run, in: a.in, progress: a.progress, scope: a.in.Name + " " + a.begun.Run, isStrict: a.isStrict, resend: a.resend,
-		metaOf: a.mapper.metaOf, onSent: a.account.countSent, writeLog: a.writeLog, outdated: a.outdated,
+		metaOf: a.mapper.metaOf, keys: &a.account.keys, onSent: a.account.countSent, writeLog: a.writeLog, outdated: a.outdated,
 	}
 	if a.begun.Open && !run.Consumes {
 		a.delivery.reopened = newReopened(run, a.in, a.progress, comparison)

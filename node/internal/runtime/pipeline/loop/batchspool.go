@@ -5,6 +5,7 @@ import (
 	"io"
 	"iter"
 	"reflect"
+	"strconv"
 
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/source/packed"
@@ -21,7 +22,7 @@ type batchSpool struct {
 }
 
 // packedFields is the number of values that pack adds for an item.
-const packedFields = 9
+const packedFields = 10
 
 func newBatchSpool(blobs *service.Blobs) *batchSpool {
 	return &batchSpool{rest: packed.NewQueue(blobs)}
@@ -63,7 +64,8 @@ func (s *batchSpool) pack(item *pipeline.Item) error {
 	for _, v := range [...]any{item.ID, value.Int(item.Line), item.File, value.Int(item.Position), item.Source, item.Record, isUnchanged, results} {
 		s.encoder.Add(v)
 	}
-	item.ID, item.Line, item.File, item.Position, item.Source, item.Record, item.Results = "", 0, "", 0, nil, nil, nil
+	s.encoder.Add(strconv.FormatUint(item.Reached, 10))
+	item.ID, item.Line, item.File, item.Position, item.Source, item.Record, item.Results, item.Reached = "", 0, "", 0, nil, nil, nil, 0
 	if reflect.ValueOf(item).Elem().IsZero() {
 		s.encoder.Add(nil)
 		return nil
@@ -74,8 +76,8 @@ func (s *batchSpool) pack(item *pipeline.Item) error {
 }
 
 // unpack sets the fields of an empty item.
-func unpack(values []any, item *pipeline.Item) error {
-	if others, ok := values[8].(string); ok {
+func unpack(values []any, item *pipeline.Item) (err error) {
+	if others, ok := values[9].(string); ok {
 		if err := value.Unmarshal([]byte(others), item); err != nil {
 			return err
 		}
@@ -88,7 +90,8 @@ func unpack(values []any, item *pipeline.Item) error {
 	if results, ok := values[7].([]any); ok {
 		item.Results = mapped(results, value.AsList)
 	}
-	return nil
+	item.Reached, err = strconv.ParseUint(value.AsString(values[8]), 10, 64)
+	return err
 }
 
 // Drain removes and yields the batches. After an interrupted loop, another one yields the rest.

@@ -25,6 +25,7 @@ type delivery struct {
 	isStrict func() bool // see [attempt.isStrict]
 	resend   *resend
 	metaOf   func(*pipeline.Item) *pipeline.Meta
+	keys     *keyReader
 	// onSent is called after an item's last mail or request, if at most the marking of its row remains.
 	onSent   func(*pipeline.Item)
 	writeLog *writeLog
@@ -240,6 +241,9 @@ func (d *delivery) deliver(items []*pipeline.Item) (passed int, err error) {
 			return 0, err
 		}
 		d.passed++
+		for _, o := range stage {
+			d.noteReached(o, items...)
+		}
 		for _, producer := range filtered(stage, func(o *outlet) bool { return o.Response != nil }) {
 			if continues, err := d.mapLate(items, producer); err != nil || !continues {
 				return 0, err

@@ -24,6 +24,7 @@ func (a *attempt) storeFailure(cause error, input any) error {
 		return err
 	}
 	end := &store.End{Failed: true, Error: a.run.Sentence(cause), Rejection: rejectionIn(a.run, cause)}
+	end.Untouched = !a.progress.any && !a.begun.Resumed && !a.writeLog.anyUnconfirmed && !mayHaveArrived(cause)
 	if final == nil {
 		return a.account.commit(store.Commit{End: end})
 	}
@@ -120,6 +121,9 @@ func (a *attempt) rejectAgain(record any) []store.Rejection {
 	}
 	state.Unconfirmed = state.Unconfirmed || again.State.Unconfirmed
 	// A corrected group may have become several, whose progress differs. Their marks record it.
+	if again.Count != a.mapper.read {
+		again.Overwrites = nil
+	}
 	if again.Count != a.mapper.read || len(again.Delivered) == 0 {
 		again.Delivered = resent.Delivered
 	}

@@ -8,8 +8,10 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/internal/runtime/pipeline"
 	"signalbox.internal/node/internal/runtime/pipeline/reject"
+	"signalbox.internal/node/internal/runtime/pipeline/target/output"
 	"signalbox.internal/node/internal/runtime/pipeline/value"
 	"signalbox.internal/node/service"
+	"signalbox.internal/node/trace"
 )
 
 var otherKind = reject.Reason{
@@ -54,7 +56,7 @@ func (s *sender) integration() *pipeline.Integration {
 		return nil, otherKind.New("kind", queue.Kind)
 	}
 	return &pipeline.Integration{
-		Name: queue.Name, Source: pipeline.Source{Read: read}, OnInvalid: pipeline.Fail, Edited: queue.Edited,
+		Name: queue.Name, Source: pipeline.Source{Read: read}, OnInvalid: pipeline.Fail, Edited: queue.Edited, DeliversQueue: true,
 		Targets: []pipeline.Target{{Name: queue.Name, Map: resultOf, Writer: writer}},
 	}
 }
@@ -83,6 +85,9 @@ func (s *sender) start(run *pipeline.Run) (pipeline.Send, error) {
 			}
 		}
 		_, err := send(result, key, "")
+		if err != nil {
+			s.trackControlID(run, result)
+		}
 		if !reject.Is(err) {
 			return nil, err
 		}
@@ -96,6 +101,16 @@ func (s *sender) start(run *pipeline.Run) (pipeline.Send, error) {
 		}
 		return nil, err
 	}, err
+}
+
+// trackControlID names a failed HL7 message. A successful one needs no key, which would exempt it from sampling.
+func (s *sender) trackControlID(run *pipeline.Run, message any) {
+	if s.queue.Kind != "hl7" || !run.Durable || run.Confidential {
+		return
+	}
+	if id := value.AsString(output.ControlID(message)); id != "" {
+		_, _ = run.Do("track", value.Of("name", trace.ControlIDKey, "value", id)) // the delivery's error is the one to report
+	}
 }
 
 func (s *sender) forget(run *pipeline.Run) error {

@@ -38,6 +38,7 @@ func (d *delivery) endRecord(item *pipeline.Item, o *outlet) {
 	if item.Problem != nil || item.Incomplete != nil || item.Listed {
 		return
 	}
+	d.noteReached(o, item)
 	d.writeLog.addSent(o, item)
 	if d.endsAt(item, o) {
 		d.onSent(item)
@@ -56,6 +57,9 @@ func (d *delivery) endsAt(item *pipeline.Item, o *outlet) bool {
 // sendRecord sends the results of an item, one at a time.
 func (d *delivery) sendRecord(item *pipeline.Item, o *outlet, hasOthers bool) error {
 	pending := dueFor(o, []*pipeline.Item{item})
+	if err := d.setQueuedKeys(item, o); err != nil {
+		return err
+	}
 	for i, id := range pending.resultIDs {
 		key, err := d.requestKey(item, o, id)
 		if err != nil {

@@ -30,6 +30,7 @@ func Run(env pipeline.Environment, in *pipeline.Integration, input any) (any, er
 	overwrites := remembers || in.AnyTarget((*pipeline.Target).MayOverwrite)
 	start := store.Start{Name: in.Name, KeyPaths: in.KeyPaths, Overwrites: overwrites, Remembers: remembers, Effects: effectsOf(in)}
 	start.MayBeEvents = !remembers && in.AnyTarget(func(t *pipeline.Target) bool { return t.MayOverwrite() && !t.HasKey() })
+	start.Targets = targetsFor(in)
 	if p := in.Position; p != nil {
 		start.Position = &store.PositionField{Path: p.Field, Type: p.Type}
 		start.Compared = position.Compared(p)

@@ -97,6 +97,8 @@ type writeLog struct {
 	// recent has the writes of the current batch. They matter if the batch turns out to have the first rejection.
 	recent      []recentWrite
 	unconfirmed []*pipeline.Item
+
+	anyUnconfirmed bool // in the whole attempt
 }
 
 type recentWrite struct {
@@ -155,6 +157,10 @@ func (w *writeLog) addSent(o *outlet, item *pipeline.Item) {
 
 // addUnconfirmed is like addSent, for a request or a commit that may have arrived. No older value may follow it either.
 func (w *writeLog) addUnconfirmed(o *outlet, items []*pipeline.Item) {
+	for _, item := range items {
+		item.Doubtful |= o.bit()
+	}
+	w.anyUnconfirmed = true
 	sent := mapped(items, func(item *pipeline.Item) *pipeline.Item { return new(*item) }) // they can get a problem
 	if o.MayOverwrite() {
 		w.recent = append(w.recent, recentWrite{o, sent})

@@ -54,7 +54,29 @@ type Start struct {
 	Compared   string         // the [Position.Compared] of a position that has none
 	// MayBeEvents means that a target's keys can be those of events, so a sender's retry must not start again.
 	MayBeEvents bool
+
+	Targets []Target // in the order of a [Route]; none for the run that delivers a queue
 }
+
+// Target names a target.
+type Target struct {
+	Name  string
+	Queue string // the service that delivers its queue, if it has one
+}
+
+// Route is what the targets have of a record: one of the following bytes for each.
+type Route string
+
+// The bytes of a [Route].
+const (
+	RouteDelivered = 'd' // by this attempt
+	RouteEarlier   = 'e' // delivered by an earlier one
+	RouteSkipped   = 's'
+	RouteRejected  = 'r'
+	RouteUnknown   = 'u'
+	RouteOpen      = 'o'
+	RouteReply     = '-' // it is no receiver
+)
 
 // Effects is what a run can change.
 type Effects uint8
@@ -89,6 +111,8 @@ type Begun struct {
 	Replay       bool // a completed input is delivered again, only to the targets with a key
 	Unrecorded   bool // if the node failed now, the sender's retry would start another run
 	Waits        bool // AwaitTurn must precede the first write
+
+	RedactedKeys []string // the names of the business keys that must not be stored
 
 	Outdated string      // what a repeated input does with outdated records; empty for a new one
 	Targets  []*Identity // as last committed; nil if there are none
@@ -130,8 +154,11 @@ const IntentScope = "$files"
 // Keys are the values of business keys, by name.
 type Keys map[string][]string
 
+// RoutedKeys are business keys by the route of their records. The route of records without keys is listed too.
+type RoutedKeys map[Route]Keys
+
 // OutcomeKeys are business keys by the outcome of their records.
-type OutcomeKeys struct{ Written, Skipped, Unprocessed Keys }
+type OutcomeKeys struct{ Written, Skipped, Unprocessed RoutedKeys }
 
 // Counts are the source's records by outcome: read = written + skipped + rejected.
 type Counts struct {
@@ -141,6 +168,7 @@ type Counts struct {
 	Rejected int `json:"rejected"`
 	Removed  int `json:"removed,omitzero"`
 	Repeated int `json:"repeated,omitzero"`
+	Asked    int `json:"asked,omitzero"` // the part of Rejected that waits for an approval
 }
 
 // Commit is one change of a run's progress. All fields are optional.
@@ -170,6 +198,9 @@ type End struct {
 	Records []Rejection // the invalid ones that have caused a failure; they are not resent alone
 	Once    bool        // repeating its deliveries would duplicate data
 	Final   bool        // a job's run is not retried
+
+	Untouched bool // it has failed before any target may have received a record
+	Replaces  bool // it has succeeded, and has done all that the resend of an earlier run of its job would do
 
 	Rejection *base.Rejection // the parts of Error, if that is a rejection
 	Position  *Advance        // is stored after the rejections, and before the run counts as complete

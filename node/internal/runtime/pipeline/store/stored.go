@@ -85,6 +85,10 @@ type Rejection struct {
 	Keys      Keys         `json:"keys"`
 	Delivered []string     `json:"delivered"` // the targets that have received it
 	State     *ResendState `json:"state"`
+
+	Route Route `json:"route,omitzero"`
+	// Overwrites has the keys that its resend would write. It is nil unless they are known, and that has no other effect.
+	Overwrites []TableKeys `json:"overwrites,omitzero"`
 }
 
 // ResendState is stored with a rejection. Only Notation, Requests, Leftovers and Unconfirmed change, because a resend

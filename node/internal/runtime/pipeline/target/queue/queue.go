@@ -21,10 +21,11 @@ func New(options Options) pipeline.Writer {
 	if inner.Request != nil {
 		requests.Resource = inner.Request.Resource
 	}
-	return pipeline.Writer{
-		Request: requests, Check: options.check, CheckPreview: inner.CheckPreview, Show: inner.Show,
-		Intent: inner.Intent.With(value.Of("queue", true)),
+	intent := inner.Intent.With(value.Of("queue", true))
+	if intent != nil {
+		intent.Queue = options.Name
 	}
+	return pipeline.Writer{Request: requests, Check: options.check, CheckPreview: inner.CheckPreview, Show: inner.Show, Intent: intent}
 }
 
 func (o *Options) check(run *pipeline.Run, result any) error {
@@ -42,7 +43,11 @@ func (o *Options) start(run *pipeline.Run) (pipeline.Send, error) {
 		if remembered != "" {
 			message = message.With("remembered", remembered)
 		}
-		_, err := run.Do("topic.publish", value.Of("id", key, "topic", o.Name, "body", message))
+		args := value.Of("id", key, "topic", o.Name, "body", message)
+		if len(run.QueuedKeys) > 0 {
+			args = args.With("keys", run.QueuedKeys)
+		}
+		_, err := run.Do("topic.publish", args)
 		return nil, run.Rejecting(err, pipeline.Unsendable)
 	}, nil
 }

@@ -35,4 +35,4 @@ runs:
     requests: ['POST /orders {"id":"C"}']
     rows: {"SELECT id FROM orders WHERE sent = 1": [[A], [C], [D]]}
   - counts: {rejected: 1}
-    todo: [rejected_records]
+    todo: []

@@ -16,7 +16,7 @@ runs:
   - action: decline record
     line: 4
     rejections: [{line: 4, reason: [declined by, Order C is worth 7000]}]
-    todo: [record_approval, rejected_records]
+    todo: [record_approval]
   - about: The resend of a declined record asks again.
     action: resend
     line: 4
