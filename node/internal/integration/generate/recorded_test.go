@@ -113,7 +113,7 @@ func (r *recorder) commit(in store.Commit) error {
 		}
 	}
 	for _, rejection := range in.Rejected {
-		rejection.Code, rejection.Params = "", nil // the release had neither
+		rejection.Code, rejection.Params, rejection.Route, rejection.Overwrites = "", nil, "", nil // the release had none
 		line, err := value.Marshal(rejection)
 		if err != nil {
 			return err
