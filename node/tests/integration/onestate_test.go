@@ -287,7 +287,9 @@ export const pay = service({ name: "pay", handle: (ctx) => ctx.once("pay-1", () 
 	s.becomes("failed messages", "1", func() (any, error) {
 		return len(s.search(messageapi.MessageQuery{Service: "pay", Unresolved: true}).Items), nil
 	})
-	kittest.Must(s.signalbox("signalbox once settle pay-1 --result null"))(s.t)
+	if _, err := s.signalbox("signalbox once settle pay-1 --result null"); err == nil {
+		s.t.Fatal("the resend has succeeded without a result")
+	}
 	command := s.offered("settle pay: 1 failed message", "without the result", "once settle")
 	kittest.Must(s.signalbox(strings.Replace(command, "RESULT", "1", 1)))(s.t)
 	s.isSettled()
