@@ -46,6 +46,8 @@ channels and jobs that call it. The counts are totals of all its runs.`,
 		newIntegrationConfirm(a),
 		newIntegrationDecline(a),
 		newIntegrationApprovals(a),
+		newIntegrationHistory(a),
+		newIntegrationUndo(a),
 		newIntegrationDelete(a),
 	)
 	return cmd
@@ -191,28 +193,7 @@ new integration would deliver their records again.`,
 		Example: "  signalbox integrations delete stock --dry-run",
 		Args:    command.Args(1, 1, "NAME"), ValidArgsFunction: a.integrationNames,
 		RunE: a.Remote(func(ctx context.Context, c *client.Client, given []string) error {
-			if !yes && !in.DryRun {
-				plan, err := c.Call(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody(given[0], integrationapi.DeleteRequest{DryRun: true}))
-				if err != nil {
-					return err
-				}
-				showDeletion(a.Err, plan)
-				if len(plan.Unfinished) > 0 && !in.Force {
-					return errors.New("nothing was deleted; let the runs finish, resend or discard failed ones, or add --force")
-				}
-				if plan.Queued > 0 && !in.Force {
-					return errors.New("nothing was deleted; wait until the queued messages are delivered, or add --force")
-				}
-				if err := a.Confirm("delete integration " + screen.Clean(given[0])); err != nil {
-					return err
-				}
-				in.Expect = plan.Deleted
-			}
-			out, err := c.Call(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody(given[0], in))
-			if err != nil {
-				return err
-			}
-			return a.Show(out, func(o *screen.Screen) { showDeletion(o, out) })
+			return a.deleteIntegration(ctx, c, given[0], in, yes)
 		}),
 	}
 	cmd.Flags().BoolVar(&in.DryRun, "dry-run", false, "only show what would be deleted and lost")
@@ -220,6 +201,31 @@ new integration would deliver their records again.`,
 	cmd.Flags().BoolVarP(&yes, "yes", "y", false, "do not ask for confirmation")
 	cmd.Flags().StringVarP(&in.Reason, "reason", "m", "", "reason to record in the change log")
 	return cmd
+}
+
+func (a *app) deleteIntegration(ctx context.Context, c *client.Client, name string, in integrationapi.DeleteRequest, yes bool) error {
+	if !yes && !in.DryRun {
+		plan, err := c.Call(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody(name, integrationapi.DeleteRequest{DryRun: true}))
+		if err != nil {
+			return err
+		}
+		showDeletion(a.Err, plan)
+		if len(plan.Unfinished) > 0 && !in.Force {
+			return errors.New("nothing was deleted; let the runs finish, resend or discard failed ones, or add --force")
+		}
+		if plan.Queued > 0 && !in.Force {
+			return errors.New("nothing was deleted; wait until the queued messages are delivered, or add --force")
+		}
+		if err := a.Confirm("delete integration " + screen.Clean(name)); err != nil {
+			return err
+		}
+		in.Expect = plan.Deleted
+	}
+	out, err := c.Call(ctx, integrationapi.DeleteIntegration, wire.WithNameAndBody(name, in))
+	if err != nil {
+		return err
+	}
+	return a.Show(out, func(o *screen.Screen) { showDeletion(o, out) })
 }
 
 func showDeletion(o *screen.Screen, d integrationapi.Deletion) {

@@ -85,6 +85,7 @@ type DescribeRequest struct {
 	Document    string          `json:"document,omitempty" jsonschema:"OpenAPI or Swagger document of an HTTP target"`
 	Sample      *Sample         `json:"sample,omitempty" jsonschema:"provides the parameters of a lookup's query or request"`
 	Match       bool            `json:"match,omitempty" jsonschema:"also propose values for existing fields that are not mapped"`
+	Chosen      []string        `json:"chosen,omitempty" jsonschema:"fields of the target whose value the user has just chosen; only their types are then proposed"`
 }
 
 // Description is the result of a [DescribeRequest].

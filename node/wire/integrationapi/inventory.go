@@ -69,6 +69,7 @@ type Endpoint struct {
 	Connection string `json:"connection,omitempty"`
 	Detail     string `json:"detail,omitempty" jsonschema:"such as a path, table or schedule"`
 	Definition string `json:"definition,omitempty" jsonschema:"of a source: its channel or job, as KIND/NAME"`
+	Loopback   bool   `json:"loopback,omitempty" jsonschema:"detail is a listen address that only the node's own host can reach"`
 }
 
 // DeleteRequest deletes an integration, or asks what that would do.

@@ -25,6 +25,8 @@ type Change struct {
 	Queues    []QueueChange
 
 	name, base string
+	generated  map[string][]byte
+	newName    string // of the channel or job, if an undo renames it
 	trigger    integrationapi.NewDefinition
 	created    []integrationapi.NewDefinition
 	queues     []integrationapi.NewDefinition
@@ -53,6 +55,7 @@ func (s Stored) Change(in integrationapi.SaveRequest, warnings []model.Problem) 
 		return c, err
 	}
 	c.Service, c.Files = generated.Service, s.filesWith(generated.Files)
+	c.generated = Stored{}.filesWith(generated.Files)
 	own := generated.Definitions[0]
 	c.trigger = integrationapi.NewDefinition{Kind: own.Kind, Name: own.Name, Spec: own.Spec}
 	if own.Kind == s.Trigger.Kind {

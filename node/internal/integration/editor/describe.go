@@ -25,6 +25,8 @@ func (e Editor) Describe(ctx context.Context, in integrationapi.DescribeRequest)
 	d := &describer{Editor: e, in: in, out: integrationapi.Description{Model: in.Model}}
 	within := func(i *int, n int) bool { return i != nil && *i >= 0 && *i < n }
 	switch m := &d.out.Model; {
+	case within(in.Target, len(m.Targets)) && len(in.Chosen) > 0:
+		typeCells(&m.Targets[*in.Target], slices.Concat(d.available(len(m.Steps)), d.earlierResponses()), in.Chosen)
 	case in.Step == nil && within(in.Target, len(m.Targets)):
 		d.out.Error = reason(d.target(ctx, &m.Targets[*in.Target]))
 		proposeQueues(m)
@@ -170,7 +172,7 @@ func (d *describer) proposeUnit(t *model.Target, fields []model.Field) error {
 	}
 	isNested := hasDocuments(m.Source) || hasLines(m.Source)
 	if isOnlyTable && len(fields) == 0 && isNested && d.groupBy() == nil {
-		t.Each = cmp.Or(t.Each, propose.Lines(source, m.Source.Format == "xml" && m.Source.Records == "" || hasLines(m.Source)))
+		t.Each = cmp.Or(t.Each, propose.Lines(propose.WithoutAddenda(m.Source.Layout, source), m.Source.Format == "xml" && m.Source.Records == "" || hasLines(m.Source)))
 	}
 	if replaces(*t) {
 		t.Each = cmp.Or(t.Each, widestList(source))
@@ -261,7 +263,7 @@ func withChoices(f, old model.Field, t *model.Target) model.Field {
 		return old
 	}
 	f.Value, f.Retain, f.OnEmpty, f.Round, f.Write = old.Value, old.Retain, old.OnEmpty, old.Round, old.Write
-	f.CellFormat = old.CellFormat
+	f.CellFormat, f.AddColumn = old.CellFormat, old.AddColumn
 	f.Required = f.Required || old.Required && !old.Needed
 	contract := t.Example == "" && (t.SOAP != nil || t.HTTP != nil && t.HTTP.Operation != "")
 	sameOrigin := f.Declared == old.Declared && f.Guessed == old.Guessed && f.Quoted == old.Quoted

@@ -28,11 +28,12 @@ const previewName = "integration-preview"
 func (e Editor) Preview(ctx context.Context, in integrationapi.PreviewRequest) integrationapi.Preview {
 	warnings := e.CheckTables(ctx, &in.Model)
 	generated := generate.Generate(in.Model)
-	out := integrationapi.Preview{Problems: append([]model.Problem{}, slices.Concat(generated.Problems, unchosenGroups(in.Model), warnings)...), Stages: generate.Stages(in.Model), Files: generated.Files}
+	out := integrationapi.Preview{Problems: append([]model.Problem{}, slices.Concat(generated.Problems, unchosenGroups(in.Model), localListener(in.Model), warnings)...), Stages: generate.Stages(in.Model), Files: generated.Files}
 	sample := sampleOf(in.Model, in.Sample)
 	out.Terms = propose.Terms[in.Model.Source.Format]
 	out.Conditions = conditionsOf(out.Stages, nil, in.Model.Source.Format)
 	if isEmpty(sample) {
+		out.Problems = awaitingSample(out.Problems)
 		return out
 	}
 	data, err := e.run(ctx, in.Model, sample)

@@ -21,7 +21,9 @@ type Stored struct {
 	Files   map[string][]byte // set by the caller
 	Trigger odb.Definition    // the channel or job; zero if there is none
 
-	queues map[string]odb.Named[*odb.ChannelSpec] // by [model.Target.QueueID]
+	services []odb.Definition
+	renamed  map[string]string                      // see [Stored.FollowRenames]
+	queues   map[string]odb.Named[*odb.ChannelSpec] // by [model.Target.QueueID]
 }
 
 // Find returns the package with a name, and the channel or job that calls it. That has the same name, unless it was
@@ -31,6 +33,7 @@ func Find(snap *odb.Snapshot, name string) Stored {
 	for _, service := range odb.Each[*odb.ServiceSpec](snap) {
 		if service.S.Package == name {
 			s.Hash, services[service.Name] = service.S.Hash, true
+			s.services = append(s.services, service.Definition)
 		}
 	}
 	s.queues = queuesOf(snap, services)

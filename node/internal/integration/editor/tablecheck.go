@@ -41,8 +41,12 @@ func (e Editor) CheckTables(ctx context.Context, m *model.Model) (warnings []mod
 		for j, f := range t.Fields {
 			switch column := indexOf(actual, f.To); {
 			case !isMapped(f):
+			case column < 0 && t.SQL.Adds(f, columnName(f)):
+				warn(fmt.Sprint("fields.", j), "column_added", columnName(f), "the next run adds the column %s to the table; existing rows have no value in it")
+			case column < 0 && t.SQL.Create && !slices.Contains(t.SQL.Key, columnName(f)):
+				warn(fmt.Sprint("fields.", j), "column_absent_addable", columnName(f), "the table has no column %s; set add_column, or choose another table")
 			case column < 0:
-				warn(fmt.Sprint("fields.", j), "column_absent", columnName(f), "the table has no column %s, and an existing table is never altered; add the column, or choose another table")
+				warn(fmt.Sprint("fields.", j), "column_absent", columnName(f), "the table has no column %s; add it in the database, or choose another table")
 			case f.Declared != "" || !t.SQL.Create || createdType(t.SQL.Driver, f) != actual[column].Type,
 				columns.MayChange(t.SQL.Driver, columns.Assumed(t.SQL, f, columnName(f)), actual[column].Declared):
 				t.Fields[j].Declared = actual[column].Declared

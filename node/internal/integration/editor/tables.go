@@ -66,7 +66,7 @@ func (d *describer) queryOn(ctx context.Context, connection string) sqlcatalog.Q
 	}
 }
 
-// tableFields also reads the catalog for a table that the integration creates, because that is never altered afterwards.
+// tableFields also reads the catalog for a table that the integration creates, because its columns never change afterwards.
 func (d *describer) tableFields(ctx context.Context, t *model.Target) (fields []model.Field, open bool, err error) {
 	fields, err = d.catalog(ctx, t.Connection, &t.SQL.Driver, sqlcatalog.SQLTable{Schema: t.SQL.Schema, Name: t.SQL.Table})
 	if t.SQL.Create && len(fields) == 0 && (err == nil || odb.KindOf(err) == odb.NotFound) {
@@ -76,6 +76,11 @@ func (d *describer) tableFields(ctx context.Context, t *model.Target) (fields []
 			}
 		}
 		return nil, true, nil
+	}
+	for _, f := range t.Fields {
+		if err == nil && t.SQL.Adds(f, columnName(f)) && indexOf(fields, f.To) < 0 {
+			fields = append(fields, f)
+		}
 	}
 	return fields, false, err
 }

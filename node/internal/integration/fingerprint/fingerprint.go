@@ -161,6 +161,7 @@ func deliveredPart(t model.Target) model.Target {
 func deliveredFields(all []model.Field) (fields []model.Field) {
 	for _, f := range all {
 		f.Declared, f.Guessed, f.Needed, f.Required, f.MaxLength = "", false, false, false, 0
+		f.AddColumn = false
 		f.Type = cmp.Or(f.Type, "text")
 		if f.Value != nil || f.Clear {
 			fields = append(fields, f)

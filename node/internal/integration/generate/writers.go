@@ -94,6 +94,9 @@ func (g *generator) column(t *target, f field) table.Column {
 			g.fail(f.at+".declared", "invalid", "reason", "must be a column type such as numeric(10,2)")
 		}
 		c.Declared, c.Required = cmp.Or(f.Declared, columns.NewType(driver, f.Field, slices.Contains(t.SQL.Key, name))), f.Required
+		c.Add = t.SQL.Adds(f.Field, name)
+	} else if f.AddColumn {
+		g.warn(f.at+".add_column", "inapplicable", "with", "create: true")
 	}
 	return c
 }

@@ -13,7 +13,6 @@ import (
 	"signalbox.internal/node/internal/ops/changeset"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/channelapi"
-	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 	"signalbox.internal/scheduler/outlook"
@@ -141,15 +140,15 @@ func (h Handlers) pollNow(ctx context.Context, in *inventory.Integration) error 
 	return h.controlChannels(ctx, polled, func(control *odb.ChannelControl) { control.Polls++ })
 }
 
-// applyRetainingPause applies changes, and pauses the channel or job that they create instead of a paused one.
-func (h Handlers) applyRetainingPause(c *endpoint.Call, reason string, changes []odb.Change, old odb.Definition) (revisionapi.Applied, error) {
+// retainPause pauses a channel or job that the changes create in place of a paused one, and sets its ID in them.
+func (h Handlers) retainPause(c *endpoint.Call, changes []odb.Change, old odb.Definition) error {
 	i := slices.IndexFunc(changes, createsTrigger)
 	if i < 0 || old.ID == "" {
-		return h.Changes.Apply(c, reason, changes)
+		return nil
 	}
 	states, err := h.Env.Store.JobStates(c.Context())
 	if err != nil {
-		return revisionapi.Applied{}, err
+		return err
 	}
 	state, paused := outlook.StatesOf(states).Pause(old.ID, h.Env.Now())
 	if paused && state.Job == old.ID || h.Env.Running().ChannelControls()[old.ID].Paused {
@@ -161,8 +160,8 @@ func (h Handlers) applyRetainingPause(c *endpoint.Call, reason string, changes [
 			in.Channels = []odb.Named[*odb.ChannelSpec]{{Definition: created}}
 		}
 		if err := h.pauseTriggers(c, in, true); err != nil {
-			return revisionapi.Applied{}, err
+			return err
 		}
 	}
-	return h.Changes.Apply(c, reason, changes)
+	return nil
 }

@@ -8,7 +8,6 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
-	"signalbox.internal/node/internal/integration/compare"
 	"signalbox.internal/node/internal/integration/editor"
 	"signalbox.internal/node/internal/ops/backlog"
 	"signalbox.internal/node/internal/ops/changeset"
@@ -36,7 +35,8 @@ type integrationSave struct {
 
 	proposal rehearsal.Proposal // the result of prepare
 
-	memoryEffect string // see [editor.MemoryEffect]
+	memoryEffect string   // see [editor.MemoryEffect]
+	undo         *undoing // nil for an ordinary save
 }
 
 func (h Handlers) saveIntegration(c *endpoint.Call, request wire.Body[integrationapi.SaveRequest]) (integrationapi.Saved, error) {
@@ -81,6 +81,9 @@ func (s *integrationSave) prepare() error {
 	if s.change, err = stored.Change(s.in, warnings); err != nil {
 		return err
 	}
+	if s.undo != nil {
+		s.undo.Adapt(&s.change)
+	}
 	if s.code, err = h.Changes.Code.Read(c, snap, []api.Package{api.NewPackage(name, s.change.Files)}, false); err != nil {
 		return err
 	}
@@ -91,7 +94,7 @@ func (s *integrationSave) prepare() error {
 	s.out = integrationapi.Saved{
 		Base: s.in.Base, Service: s.change.Service, Edited: s.change.Edited, Inactive: []string{},
 		Files:       append([]projectapi.FileChange{}, new(promote.Differ).Files(stored.Files, s.change.Files)...),
-		Integration: compare.Packages(stored.OpenedFiles(), s.change.Files),
+		Integration: stored.CompareChange(s.change),
 	}
 	s.noteMemory(snap)
 	s.proposal.Planned, err = s.plan(snap)
@@ -112,7 +115,10 @@ func (s *integrationSave) plan(snap *odb.Snapshot) ([]odb.PlannedChange, error) 
 	if err != nil {
 		return nil, err
 	}
-	planned := slices.Concat(p.Planned, deleted)
+	planned, err := s.change.Rename(snap, slices.Concat(p.Planned, deleted))
+	if err != nil {
+		return nil, err
+	}
 	after := promote.After(snap, planned)
 	if err := cmp.Or(promote.CheckLinks(snap, after), editor.CheckConnections(after, s.in.Model)); err != nil {
 		return nil, err
@@ -169,12 +175,12 @@ func (s *integrationSave) deploy() error {
 }
 
 // commit plans again, because compiling takes time.
-func (s *integrationSave) commit(snap *odb.Snapshot, _ bool) error {
+func (s *integrationSave) commit(snap *odb.Snapshot, isLastAttempt bool) error {
 	planned, err := s.plan(snap)
 	if err != nil || len(planned) == 0 {
 		return err
 	}
-	applied, err := s.h.applyRetainingPause(s.c, cmp.Or(s.in.Reason, "integration saved"), odb.Changes(planned), s.stored.Trigger)
+	applied, err := s.apply(snap, odb.Changes(planned), isLastAttempt)
 	if err != nil {
 		return err
 	}

@@ -96,7 +96,12 @@ func SetMissing(s *integrationapi.Summary, fields []string) {
 
 func addChannel(s *integrationapi.Summary, d odb.Named[*odb.ChannelSpec], control odb.ChannelControl, live channelapi.ChannelStatus) {
 	details := map[string]string{odb.TransportHTTP: d.S.Method + " " + d.S.Path, "file": d.S.File.Pattern, odb.TransportTopic: d.S.Topic.Name}
-	s.Sources = append(s.Sources, integrationapi.Endpoint{Type: d.S.Transport, Connection: d.S.Connection, Detail: details[d.S.Transport], Definition: d.Key()})
+	source := integrationapi.Endpoint{Type: d.S.Transport, Connection: d.S.Connection, Detail: details[d.S.Transport], Definition: d.Key()}
+	if address := odb.ListenAddress(d.S); address != "" {
+		source.Detail = address
+		_, source.Loopback = model.LoopbackPort(address)
+	}
+	s.Sources = append(s.Sources, source)
 	starting := live.Reason == "connecting"
 	switch {
 	case control.Paused:

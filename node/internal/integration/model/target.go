@@ -1,5 +1,7 @@
 package model
 
+import "slices"
+
 // Target has one of SQL, Statement, HTTP, SOAP, File, Mail, Publish, HL7 and Reply.
 type Target struct {
 	Name       string     `json:"name"`                  // unique in the integration
@@ -60,6 +62,11 @@ type SQL struct {
 	MaxRemoved *int `json:"max_removed,omitempty"`
 	// Scope has values of columns, from constants and $meta. A mirror fills those, and removes only rows that have them.
 	Scope map[string]Value `json:"scope,omitempty"`
+}
+
+// Adds reports whether a run adds a field's column if the table lacks it. Existing rows could have no value of a key.
+func (s *SQL) Adds(f Field, column string) bool {
+	return f.AddColumn && s.Create && !slices.Contains(s.Key, column)
 }
 
 // HTTP sends one request per result, or per batch of them.

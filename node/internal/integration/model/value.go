@@ -57,6 +57,9 @@ type Field struct {
 	Exact    bool   `json:"exact,omitempty"`    // text is not trimmed, and empty text is a value
 	Clear    bool   `json:"clear,omitempty"`    // empties a field of an HL7 message; it excludes Value
 
+	// AddColumn lets a run add the field's column to an existing table; see [SQL.Adds].
+	AddColumn bool `json:"add_column,omitempty"`
+
 	// OnEmpty is what a document gets for empty text: omit (the default), null or text.
 	OnEmpty string `json:"on_empty,omitempty"`
 

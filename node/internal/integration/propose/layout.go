@@ -335,7 +335,7 @@ func nameLines(lines []model.Line) {
 // RecordLine proposes the path of the records: the only top-level line that repeats, or else the whole file, so that no
 // line is left unread.
 func RecordLine(lines []model.Line) (path string) {
-	if i := slices.IndexFunc(lines, func(l model.Line) bool { return l.Name == entryLine }); i >= 0 { // a batch can be large
+	if i := slices.IndexFunc(lines, func(l model.Line) bool { return l.Name == entryLine }); i >= 0 && isKnown(lines) { // a batch can be large
 		return layout.New(lines).Kinds[i].Path().String()
 	}
 	isNamed := func(c model.Column) bool { return c.Name != "" }

@@ -44,6 +44,21 @@ func (t *Text) known() *knownLayout {
 	return nil
 }
 
+// isKnown reports whether lines are those of a standard file, so that their names have its meanings.
+func isKnown(lines []model.Line) bool {
+	return slices.ContainsFunc(knownLayouts, func(k knownLayout) bool {
+		return slices.EqualFunc(lines, k.lines(), func(a, b model.Line) bool { return a.Name == b.Name && a.Starts == b.Starts })
+	})
+}
+
+// WithoutAddenda omits the addenda of a standard file from its fields. Most entries have none, so they are no rows.
+func WithoutAddenda(lines []model.Line, fields []model.SourceField) []model.SourceField {
+	if !isKnown(lines) {
+		return fields
+	}
+	return slices.DeleteFunc(slices.Clone(fields), func(f model.SourceField) bool { return slices.Contains(namesOf(pathOf(f.Path)), addendaLine) })
+}
+
 // KnownValue returns the value that a standard file has in a column of a line, or nil.
 func (t *Text) KnownValue(line, column string) *model.Value {
 	if k := t.known(); k != nil {

@@ -126,7 +126,7 @@ func Lines(source []model.SourceField, anyName bool) (lines string) {
 	for _, list := range listsIn(source) {
 		path := pathOf(list)
 		names := namesOf(path)
-		if listDepth(path) > 1 || strings.HasPrefix(list, "$") || len(names) == 0 || names[0] == addendaLine {
+		if listDepth(path) > 1 || strings.HasPrefix(list, "$") || len(names) == 0 {
 			continue
 		}
 		score := count(source, func(f model.SourceField) bool { return hasPrefix(pathOf(f.Path), path) })

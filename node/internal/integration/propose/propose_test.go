@@ -255,3 +255,10 @@ func TestSelectRecords(t *testing.T) {
 	m.Keys = map[string]string{"batch": "id"}
 	expect(t, "field outside", []any{propose.SelectRecords(&m, "persons[]"), m.Keys["batch"]}, "[<nil> $parent.id]")
 }
+
+func TestOnlyStandardFilesReserveTheirNames(t *testing.T) {
+	source := analyze(t, "json", `{"no":"D1","addenda":[{"text":"A"}]}`).Fields
+	own := []model.Line{{Name: "order", Starts: "O", Columns: []model.Column{{Name: "no"}}}, {Name: "entry", Starts: "E", Under: "order"}, {Name: "addenda", Starts: "A", Under: "order"}}
+	expect(t, "the rows", propose.Lines(propose.WithoutAddenda(own, source), true), "addenda[]")
+	expect(t, "the records", propose.RecordLine(own), "order[]")
+}

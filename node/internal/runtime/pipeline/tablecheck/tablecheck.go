@@ -35,12 +35,16 @@ type Table struct {
 	Assumed map[string]string
 	// Unique is the key of an upsert whose statement does not require an index.
 	Unique []string
+	// Addable are the columns that the caller adds if they are missing.
+	Addable []string
 }
 
 // Verdict is what the catalog shows of a table that may be written.
 type Verdict struct {
 	Limits        []Limit // of the columns without an assumed type
 	MayRepeatKeys bool    // the catalog does not show whether the key is unique
+
+	Missing []string // of [Table.Addable]; such a verdict is not retained
 }
 
 // Limit is the precision of a column's actual type, as sql.execMany takes it.
@@ -63,10 +67,11 @@ func (c *Checker) Check(run *pipeline.Run, t Table) (Verdict, error) {
 		return c.verdict, nil
 	}
 	verdict, err := t.compare(t.queryIn(run))
-	if err == nil {
-		*c = Checker{passedAt: time.Now(), verdict: verdict}
-	} else if reject.Is(err) {
+	switch {
+	case reject.Is(err), len(verdict.Missing) > 0:
 		*c = Checker{}
+	case err == nil:
+		*c = Checker{passedAt: time.Now(), verdict: verdict}
 	}
 	return verdict, err
 }
@@ -107,7 +112,11 @@ func preventsWriting(err error) bool {
 }
 
 func (t Table) compareColumns(actual []sqlcatalog.SQLColumn) (v Verdict, err error) {
+	if len(actual) > 0 { // otherwise the catalog is unknown
+		v.Missing = slices.Clone(t.Addable)
+	}
 	for _, column := range actual {
+		v.Missing = slices.DeleteFunc(v.Missing, func(name string) bool { return t.isSame(name, column.Name) })
 		for name, assumed := range t.Assumed {
 			if !t.isSame(name, column.Name) {
 				continue

@@ -27,6 +27,8 @@ export interface TableColumn {
   /** The type and NOT NULL constraint in a new table. */
   declared?: string;
   required?: boolean;
+  /** With `create`, a run adds the column to an existing table that lacks it. */
+  add?: boolean;
 }
 
 /** The precision of a column's actual type. */

@@ -62,12 +62,17 @@ func (o *Options) surrogateKey() string {
 	return name + " bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY"
 }
 
+// addColumn returns the statement that adds a column. It is nullable, so existing rows and earlier versions stay valid.
+func (o *Options) addColumn(c Column) string {
+	return fmt.Sprintf("ALTER TABLE %s ADD COLUMN %s %s", catalog.QuoteTable(o.TableName), catalog.QuoteName(c.Name, o.Driver), c.declaredType())
+}
+
 // createTable returns the statement that creates the table. Hosted databases require a primary key: MySQL with
 // sql_require_primary_key for every table, and PostgreSQL to update or delete the rows of a published one.
 func (o *Options) createTable() string {
 	parts := each(o.Columns, func(c Column) string {
 		part := catalog.QuoteName(c.Name, o.Driver) + " " + c.declaredType()
-		if c.Required {
+		if c.Required && !c.Add { // as in a table to which it was added
 			return part + " NOT NULL"
 		}
 		return part

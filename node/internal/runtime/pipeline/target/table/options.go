@@ -50,6 +50,8 @@ type Column struct {
 	// Declared and Required are the type and the NOT NULL constraint in a new table.
 	Declared string `json:"declared,omitzero"`
 	Required bool   `json:"required,omitzero"`
+	// Add means that a run adds the column to an existing table that lacks it. It needs [Options.Create].
+	Add bool `json:"add,omitzero"`
 }
 
 func (o *Options) upserts() bool { return o.Mode == Upsert || o.Mode == Mirror }

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"cmp"
 	"slices"
 
 	"signalbox.internal/node/internal/connector/sql/rowsql"
@@ -118,11 +119,14 @@ func (t *target) requireSuitableTable(run *pipeline.Run) error {
 		if !c.Clock {
 			table.Assumed[c.Name] = c.Assumed
 		}
+		if c.Add && t.Create {
+			table.Addable = append(table.Addable, c.Name)
+		}
 	}
 	if t.upserts() && (t.Driver == "mysql" || rowsql.Covers(t.Driver)) { // the others reject an upsert without a unique index
 		table.Unique = t.Key
 	}
-	verdict, err := t.checker.Check(run, table)
+	verdict, err := t.checkAndExtend(run, table)
 	if err != nil {
 		return err
 	}
@@ -135,6 +139,25 @@ func (t *target) requireSuitableTable(run *pipeline.Run) error {
 		t.limits[limit.Column] = described
 	}
 	return nil
+}
+
+// checkAndExtend adds the columns that the table may get and lacks.
+func (t *target) checkAndExtend(run *pipeline.Run, table tablecheck.Table) (tablecheck.Verdict, error) {
+	verdict, err := t.checker.Check(run, table)
+	if err != nil || len(verdict.Missing) == 0 {
+		return verdict, err
+	}
+	var failure error
+	for _, c := range t.Columns {
+		if slices.Contains(verdict.Missing, c.Name) {
+			_, err := run.SQL(t.Connection, "").Exec(t.addColumn(c), nil)
+			failure = cmp.Or(failure, err)
+		}
+	}
+	if verdict, err = t.checker.Check(run, table); len(verdict.Missing) == 0 { // another run may have added them first
+		return verdict, err
+	}
+	return verdict, failure
 }
 
 // show returns a row in which null always means NULL.
