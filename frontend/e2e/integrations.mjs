@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { builderDriver } from './builderdriver.mjs'
 import { reviewPage, site } from './sites.mjs'
 
 const model = {
@@ -33,7 +34,7 @@ export default async function integrations(kit) {
   }
   try {
     await kit.on(test.id, async () => {
-      for (const part of [pause, records, changedInput, promoteAndDelete]) await part(env)
+      for (const part of [pause, records, changedInput, draftAndUndo, promoteAndDelete]) await part(env)
     })
   } finally {
     await kit.home()
@@ -116,6 +117,56 @@ async function changedInput({ page, step, look, at, row, button, drop, dialog, w
     await dialog.getByRole('button', { name: /resend/i }).click()
     await row(/Completed tuesday.csv/).waitFor()
     assert.deepEqual(written(), [5, 7, 6])
+  })
+}
+
+async function draftAndUndo(env) {
+  const { page, step, look, at, button, dialog, test } = env
+  const { constant, start, upload } = builderDriver(env)
+  const saved = async () => (await test.api('integrations/stock/model')).model
+  await step('a draft survives a reload and another user’s save, and its conflict is decided by field', async () => {
+    await at('/guide?edit=stock')
+    await page.getByRole('group', { name: 'Targets' }).locator('.builder-card').click()
+    await constant('qty', '1000')
+    const opened = await test.api('integrations/stock/model')
+    opened.model.source.channel.file.pattern = '*.txt'
+    opened.model.targets[0].fields[0].value = { constant: '1' }
+    await test.api('integration-editor/save', { model: opened.model, base: opened.base, reason: 'New supplier' })
+    await page.reload()
+    await button('Review changes').click()
+    const conflict = dialog.getByRole('radiogroup', { name: 'Target shop › Field qty › Value' })
+    await conflict.getByText('"1000"').waitFor()
+    await look('integrations-conflict')
+    await conflict.getByLabel('Your draft').check()
+    await button('Continue with merged draft').click()
+    await button('Save and deploy').click()
+    await button('History').waitFor()
+    const { source, targets } = await saved()
+    assert.deepEqual([source.channel.file.pattern, targets[0].fields[0].value], ['*.txt', { constant: '1000' }])
+  })
+  await step('an earlier change is undone from the history, with its file pattern', async () => {
+    await button('History').click()
+    const change = dialog.getByRole('listitem').filter({ hasText: 'New supplier' })
+    await change.getByText('*.csv → *.txt').waitFor()
+    await look('integrations-history')
+    await change.getByRole('button', { name: 'Undo this change' }).click()
+    await dialog.getByLabel('Before the change').check()
+    await dialog.getByText('*.txt → *.csv').waitFor()
+    await look('integrations-undo')
+    await dialog.getByRole('button', { name: 'Undo this change' }).click()
+    await dialog.waitFor({ state: 'detached' })
+    const { source, targets } = await saved()
+    assert.deepEqual([source.channel.file.pattern, targets[0].fields[0].value], ['*.csv', { from: 'qty' }])
+  })
+  await step('New integration opens the gallery although a draft exists', async () => {
+    await start('Load files into a table', 'unfinished')
+    await upload('orders.csv', 'id\n1\n')
+    await page.getByText('1 read').waitFor()
+    await at('/guide')
+    await page.locator('.builder-job').first().waitFor()
+    await look('integrations-gallery-draft')
+    await page.getByRole('group', { name: 'unfinished' }).getByRole('button', { name: 'Discard draft' }).click()
+    await dialog.getByRole('button', { name: 'Discard draft' }).click()
   })
 }
 

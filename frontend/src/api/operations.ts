@@ -108,6 +108,8 @@ import type {
   IntegrationPositionChange,
   IntegrationPreview,
   IntegrationPreviewRequest,
+  IntegrationRebaseRequest,
+  IntegrationRebased,
   IntegrationRecordDecision,
   IntegrationRejectedRecords,
   IntegrationRemovalDecision,
@@ -117,6 +119,9 @@ import type {
   IntegrationSaved,
   IntegrationStoredPosition,
   IntegrationSummary,
+  IntegrationUndoRequest,
+  IntegrationUndone,
+  IntegrationVersion,
   Invocation,
   Job,
   JobPreview,
@@ -782,6 +787,13 @@ export const integrationGallery = /* @__PURE__ */ operation<{
   zone?: string
 }, IntegrationGallery>('GET', '/integration-editor/gallery')
 
+/** List the changes of an integration, newest first, ten at a time. */
+export const integrationHistory = /* @__PURE__ */ operation<{
+  name: string
+  /** return versions before this revision; use next from the previous page */
+  before?: number
+}, List<IntegrationVersion>>('GET', '/integrations/{name}/history')
+
 /** Invoke a service with the request body as input. Returns the service's response unchanged, with X-Service-Status if the service set a status. Internal failure details are returned only to developers. */
 export const invoke = /* @__PURE__ */ rawOperation<{
   name: string
@@ -1347,6 +1359,11 @@ export const readRegisters = /* @__PURE__ */ operation<{
   body: RegisterQuery
 }, RegisterValues>('POST', '/connections/{name}/registers')
 
+/** Merge a draft of an integration with the changes that were saved since it was opened. Nothing is written. */
+export const rebaseDraft = /* @__PURE__ */ operation<{
+  body: IntegrationRebaseRequest
+}, IntegrationRebased>('POST', '/integration-editor/rebase')
+
 /** Record that an operation did not happen, and resend its messages, which run it again. Returns 409 if it was already decided. */
 export const releaseOnce = /* @__PURE__ */ operation<{
   body: OnceDecision
@@ -1787,6 +1804,12 @@ export const translate = /* @__PURE__ */ operation<{
 export const tryPackage = /* @__PURE__ */ operation<{
   body: TrialRequest
 }, Trial>('POST', '/services/try')
+
+/** Undo one change of an integration's package, channel, job and queues, or restore a version, as one revision. A dry run reports the difference and the conflicts. */
+export const undoIntegration = /* @__PURE__ */ operation<{
+  name: string
+  body: IntegrationUndoRequest
+}, IntegrationUndone>('POST', '/integrations/{name}/undo')
 
 /** Unlock an account that was locked after failed sign-in attempts. */
 export const unlockAccount = /* @__PURE__ */ operation<{

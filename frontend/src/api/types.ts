@@ -6465,6 +6465,7 @@ export interface IntegrationField {
   exact?: boolean;
   /** empties a field of an HL7 message; it excludes Value */
   clear?: boolean;
+  add_column?: boolean;
   on_empty?: string;
   max_length?: number;
   scale?: number;
@@ -6615,6 +6616,8 @@ export interface IntegrationDescribeRequest {
   sample?: IntegrationSample;
   /** also propose values for existing fields that are not mapped */
   match?: boolean;
+  /** fields of the target whose value the user has just chosen; only their types are then proposed */
+  chosen?: string[];
 }
 
 /** Description is the result of a [DescribeRequest]. */
@@ -6790,6 +6793,100 @@ export interface IntegrationSaved {
   integration?: IntegrationDiff;
 }
 
+/** Version is a revision that changed an integration's package, channel, job or queues. */
+export interface IntegrationVersion {
+  revision: number;
+  at: string;
+  actor: string;
+  reason?: string;
+  /** create, update or delete */
+  op: Op;
+  /** of an update; absent if one of its versions has no readable integration.yaml */
+  diff?: IntegrationDiff;
+  /** the other definitions that the revision changed, as KIND/NAME; an undo retains them */
+  others?: string[];
+}
+
+/** Conflict is a setting that a request and the current version have changed in different ways. */
+export interface IntegrationConflict {
+  /** for take and keep */
+  id: string;
+  /** source, step, target, settings or file */
+  part: string;
+  name?: string;
+  /** of the step or target, such as lookup or sql */
+  type?: string;
+  /** the name of a field of the part */
+  field?: string;
+  /** its path in the field or part; order for the order of a list; absent if the whole differs */
+  setting?: string;
+  /** the value of the draft or the earlier version, abbreviated; absent if that has none */
+  proposed?: string;
+  /** likewise, of the current version */
+  current?: string;
+  /** take or keep, if an answer applies */
+  answer?: string;
+}
+
+/** Answers decides on conflicts. An entry is the ID of one, or all. An ID takes precedence. */
+export interface IntegrationAnswers {
+  /** use the value of the draft or the earlier version */
+  take?: string[];
+  /** use the current value */
+  keep?: string[];
+}
+
+/** UndoRequest undoes one change of an integration, or restores a version. */
+export interface IntegrationUndoRequest {
+  /** from the integration's history; default: its latest change */
+  revision?: number;
+  /** return to the version that the revision saved, and undo all later changes instead */
+  restore?: boolean;
+  answers?: IntegrationAnswers;
+  /** only report the difference and the conflicts */
+  dry_run?: boolean;
+  /** plan.base of the dry run; the request is rejected if the integration has changed since */
+  base?: string;
+  /** reason recorded in the change log */
+  reason?: string;
+}
+
+/** Undone is the plan or the result of an [UndoRequest]. */
+export interface IntegrationUndone {
+  /** the change that is undone, or the version that is restored */
+  version: IntegrationVersion;
+  /** the change created the integration, so only a deletion undoes it; only in a dry run */
+  deletes?: boolean;
+  /** with later changes; each needs an answer */
+  conflicts: IntegrationConflict[];
+  /** the resulting one; absent like plan */
+  model?: IntegrationModel;
+  /** as for a save; absent while a conflict has no answer. With a backlog, the undo is rejected */
+  plan?: IntegrationSaved;
+  /** after the undo, the question whether records are delivered again */
+  unconfirmed?: IntegrationUnconfirmedKeys;
+}
+
+/** RebaseRequest asks for a draft's changes on top of the current version. */
+export interface IntegrationRebaseRequest {
+  /** the draft */
+  model: IntegrationModel;
+  /** as it was opened; without it, every difference is a conflict */
+  original?: IntegrationModel;
+  answers?: IntegrationAnswers;
+}
+
+/** Rebased is the result of a [RebaseRequest]. */
+export interface IntegrationRebased {
+  /** has the draft's value for a conflict without an answer */
+  model: IntegrationModel;
+  /** the current version; absent if the integration was deleted, so that the draft is saved as a new one */
+  opened?: IntegrationOpened;
+  conflicts: IntegrationConflict[];
+  /** the connections and credentials that the draft uses and that were deleted with the integration */
+  definitions?: IntegrationNewDefinition[];
+}
+
 /** Summary describes a deployed integration. */
 export interface IntegrationSummary {
   name: string;
@@ -6857,6 +6954,8 @@ export interface IntegrationEndpoint {
   detail?: string;
   /** of a source: its channel or job, as KIND/NAME */
   definition?: string;
+  /** detail is a listen address that only the node's own host can reach */
+  loopback?: boolean;
 }
 
 /** DeleteRequest deletes an integration, or asks what that would do. */

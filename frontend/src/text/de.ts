@@ -20,6 +20,7 @@ import { definitions } from './de/definitions'
 import { devices } from './de/devices'
 import { diagnostics } from './de/diagnostics'
 import { drafts } from './de/drafts'
+import { undo } from './de/undo'
 import { drift } from './de/drift'
 import { exporting } from './de/export'
 import { failures } from './de/failures'
@@ -101,6 +102,7 @@ export const de = {
   ...devices,
   ...diagnostics,
   ...drafts,
+  ...undo,
   ...drift,
   ...exporting,
   ...failures,

@@ -20,6 +20,7 @@ import { definitions } from './en/definitions'
 import { devices } from './en/devices'
 import { diagnostics } from './en/diagnostics'
 import { drafts } from './en/drafts'
+import { undo } from './en/undo'
 import { drift } from './en/drift'
 import { exporting } from './en/export'
 import { failures } from './en/failures'
@@ -102,6 +103,7 @@ export const en = {
   ...devices,
   ...diagnostics,
   ...drafts,
+  ...undo,
   ...drift,
   ...exporting,
   ...failures,

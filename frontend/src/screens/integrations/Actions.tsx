@@ -10,11 +10,13 @@ import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { t } from '../../text'
 import { Delete } from './Delete'
+import { History, type UndoChoice } from './History'
 import { IntegrationStatus } from './marks'
 import { Promote } from './Promote'
 import { editorAt, useControl } from './queries'
+import { Undo } from './Undo'
 
-const actions = ['run', 'pause', 'resume', 'edit', 'promote', 'delete'] as const
+const actions = ['run', 'pause', 'resume', 'history', 'undo', 'edit', 'promote', 'delete'] as const
 type Action = (typeof actions)[number]
 
 function actionsOf(cluster: Cluster, of: IntegrationSummary): Action[] {
@@ -22,7 +24,7 @@ function actionsOf(cluster: Cluster, of: IntegrationSummary): Action[] {
   const canRun = of.runnable && (!of.paused || of.sources.every((one) => one.type === 'schedule'))
   const offered = {
     run: operates && canRun, pause: operates && ['active', 'blocked'].includes(of.state), resume: operates && of.paused,
-    edit: develops, promote: sees(cluster, 'developer'), delete: develops,
+    history: sees(cluster, 'developer'), undo: develops, edit: develops, promote: sees(cluster, 'developer'), delete: develops,
   }
   return actions.filter((action) => offered[action])
 }
@@ -66,10 +68,16 @@ function useIntegrationActions({ cluster, of }: Props) {
   const { name } = of
   const [dialog, setDialog] = useState<Action>()
   const control = useControl(cluster, name)
+  const [choice, setChoice] = useState<UndoChoice>({})
   const close = () => setDialog(undefined)
+  const undo = (chosen: UndoChoice) => {
+    setChoice(chosen)
+    setDialog('undo')
+  }
   const start = (action: Action) => {
     if (action === 'edit') go(editorAt(cluster.id, name))
     else if (action === 'run' || action === 'resume') control.mutate(action)
+    else if (action === 'undo') undo({})
     else setDialog(action)
   }
   const dialogs = (
@@ -84,6 +92,8 @@ function useIntegrationActions({ cluster, of }: Props) {
           {[...new Set(of.sources.map(({ type }) => pauseEffects[type] ?? 'waits'))].map((effect) => <p key={effect}>{t(`integrations.pause.${effect}`)}</p>)}
         </Confirm>
       )}
+      {dialog === 'history' && <History cluster={cluster} name={name} onChoose={undo} onClose={close} />}
+      {dialog === 'undo' && <Undo cluster={cluster} name={name} choice={choice} onClose={close} />}
       {dialog === 'promote' && <Promote cluster={cluster} of={of} onClose={close} />}
       {dialog === 'delete' && <Delete cluster={cluster} name={name} onClose={close} />}
     </>

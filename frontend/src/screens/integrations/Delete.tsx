@@ -14,7 +14,8 @@ import { deleteIntegration } from './queries'
 
 const unfinishedStates: Record<string, 'integrations.delete.running' | 'integrations.delete.interrupted'> = { running: 'integrations.delete.running', interrupted: 'integrations.delete.interrupted' }
 
-export function Delete({ cluster, name, onClose }: { cluster: Cluster; name: string; onClose: () => void }): ReactNode {
+/** `note` says why the deletion is offered. */
+export function Delete({ cluster, name, note, onClose }: { cluster: Cluster; name: string; note?: string; onClose: () => void }): ReactNode {
   const queries = useQueryClient()
   const plan = useQuery({ queryKey: ['integration-deletion', cluster.id, name], gcTime: 0, staleTime: Infinity, queryFn: () => deleteIntegration(cluster, name, { dry_run: true }) })
   const [force, setForce] = useState(false)
@@ -36,6 +37,7 @@ export function Delete({ cluster, name, onClose }: { cluster: Cluster; name: str
       cluster={cluster} title={t('integrations.delete.title', { name })} action={t('integrations.delete')} ready={plan.isSuccess && (force || (!plan.data.unfinished && !plan.data.queued))} busy={deletion.isPending}
       aside={<CopyCommand cluster={cluster} words={['integrations', 'delete', name]} />} onConfirm={() => deletion.mutate()} onClose={onClose}
     >
+      {note && <p><strong>{note}</strong></p>}
       <Shown of={plan}>
         {({ deleted, spared, rejected, warnings, unfinished, queued }) => (
           <>

@@ -15,14 +15,13 @@ import { In } from '../../shared/ui/time'
 import { number, t, time } from '../../text'
 import { IntegrationHeader } from './Actions'
 import { Approvals } from './Approvals'
-import { enableSamplesOf } from './editor/enableSamples'
-import { draftId } from './editor/stored'
 import { FailedInputs } from './FailedInputs'
 import { countNames, IntegrationStatus, typeText } from './marks'
 import { Memory } from './Memory'
 import { Position } from './Position'
 import { editorAt, useActivity, useIntegration } from './queries'
 import { Queues } from './Queues'
+import { Redelivery } from './Redelivery'
 import { Rejected } from './Rejected'
 import { Runs } from './Runs'
 import { TryIt } from './TryIt'
@@ -53,7 +52,7 @@ function Body({ cluster, of }: Props) {
       <Notices cluster={cluster} of={of} changed={activity.data?.changed} />
       <Facts cluster={cluster} of={of} />
       <TryIt cluster={cluster} of={of} />
-      {channels.map((name) => <ChannelSamples key={name} cluster={cluster} channel={name} named={channels.length > 1} enable={of.model_error ? undefined : enableSamplesOf(of.name, draftId(cluster, of.name))} />)}
+      {channels.map((name) => <ChannelSamples key={name} cluster={cluster} channel={name} named={channels.length > 1} />)}
       {!of.outdated && (
         <>
           <div className="figures">
@@ -80,6 +79,7 @@ function Notices({ cluster, of, changed }: Props & { changed: IntegrationChanged
   return (
     <>
       {of.waiting && <Waiting cluster={cluster.id} of={of.waiting} />}
+      <Redelivery cluster={cluster} name={of.name} />
       {of.missing_connections && (
         <div className="box bad" role="status">
           <p>{t('integrations.missingConnections', { n: of.missing_connections.length, names: of.missing_connections.join(', ') })}</p>
@@ -125,6 +125,7 @@ function Endpoint({ cluster, of }: { cluster: string; of: IntegrationEndpoint })
     <div className="row wrap">
       {kind ? <a href={href(['c', cluster, ...(kind === 'job' ? ['jobs'] : ['d', kind]), name.join('/')])}>{typeText(of)}</a> : <span>{typeText(of)}</span>}
       {of.detail && <code>{detailText(of)}</code>}
+      {of.loopback && <span className="small warn-text">{t('integrations.loopback')}</span>}
       {of.connection && <a href={href(['c', cluster, 'd', 'outgoing', of.connection])}>{of.connection}</a>}
     </div>
   )

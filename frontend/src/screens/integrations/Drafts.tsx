@@ -9,6 +9,7 @@ import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
 import { setDraft } from './editor/draft'
 import { listStored } from './editor/stored'
+import './integrations.css'
 
 export function Drafts({ cluster }: { cluster: Cluster }): ReactNode {
   const [discarding, setDiscarding] = useState<string>()
@@ -21,11 +22,11 @@ export function Drafts({ cluster }: { cluster: Cluster }): ReactNode {
   }
   return (
     <Panel title={t('drafts.title')} className="integration-drafts">
-      {drafts.map(({ id, name, isNew, at }) => (
+      {drafts.map(({ id, name, isNew, at, query }) => (
         <div key={id} className="row" role="group" aria-label={name || t('drafts.new')}>
           <span className="grow cut"><strong>{name}</strong> <span className="quiet">{t(isNew ? 'drafts.new' : 'drafts.changed')} · <Ago at={at} /></span></span>
           <Button variant="default" onClick={() => setDiscarding(id)}>{t('drafts.discard')}</Button>
-          <Button variant="light" component="a" href={href(['c', cluster.id, 'guide'], { edit: isNew ? undefined : name })}>{t('drafts.continue')}</Button>
+          <Button variant="light" component="a" href={href(['c', cluster.id, 'guide'], query)}>{t('drafts.continue')}</Button>
         </div>
       ))}
       {discarding !== undefined && <Confirm title={t('builder.discard')} action={t('drafts.discard')} onConfirm={() => discard(discarding)} onClose={close}><p>{t('builder.discard.help')}</p></Confirm>}

@@ -32,7 +32,7 @@ function titleOf({ part, op, name, type }: IntegrationPartChange, tables: Readon
 }
 
 /** A setting of a channel or job has the title of its form field, which usually follows from its key. */
-function settingName(path: string): string {
+export function settingName(path: string): string {
   if (path === 'sql.on_empty') return t('builder.emptyValue')
   const key = path.slice(path.lastIndexOf('.') + 1)
   const words = key.replaceAll('_', ' ')

@@ -6,7 +6,7 @@ import { roleName, t } from '../../text'
 import { Failed } from '../ui/states'
 import { StatusBadge, type Tone } from '../ui/Status'
 import { Report } from './Report'
-import { type EnableSamples, useRehearsalRole } from './samples'
+import { useRehearsalRole } from './samples'
 import type { Rehearsing } from './useRehearsal'
 import { countDone, countsText, hasDifferences, verdictOf } from './verdict'
 import './rehearsal.css'
@@ -19,8 +19,6 @@ interface Props {
   waiting?: string
   /** Replaces the restart, for a proposal that depends on the cluster's revision. */
   onRestart?: () => void
-  /** Replaces the plain change of the channel. */
-  enableSamples?: EnableSamples
   /** Shows only the verdict, until there are differences or the user asks for details. */
   collapsible?: boolean
   children?: ReactNode
@@ -67,14 +65,14 @@ export function RehearsalBox(props: Props): ReactNode {
   )
 }
 
-function Body({ cluster, of, waiting, onRestart, enableSamples }: Props & { onRestart: () => void }): ReactNode {
+function Body({ cluster, of, waiting, onRestart }: Props & { onRestart: () => void }): ReactNode {
   const { phase, result } = of
   if (phase === 'waiting') return <p className="quiet">{waiting ?? t('rehearsal.preparing')}</p>
   if (phase === 'outdated') return <p>{t('rehearsal.outdated.help')}</p>
   if (phase === 'canceled') return <p>{t('rehearsal.canceled.help')}</p>
   if (phase === 'forbidden') return <Forbidden cluster={cluster} />
   if (phase === 'failed') return <><Failed error={of.error} /><p>{t('rehearsal.optional')}</p></>
-  if (phase === 'finished' && result) return <Report cluster={cluster} of={result} remedies={{ enableSamples, onEnabled: onRestart, allowReads: () => of.setWithoutReads(false) }} />
+  if (phase === 'finished' && result) return <Report cluster={cluster} of={result} remedies={{ onEnabled: onRestart, allowReads: () => of.setWithoutReads(false) }} />
   return (
     <>
       <p>{result ? countsText(result) : t('rehearsal.preparing')}</p>

@@ -7,14 +7,12 @@ import { optionalText, t } from '../../text'
 import { listed } from '../changes/RollBack'
 import { Original } from '../ui/Cause'
 import { labelOfID } from '../ui/kinds'
-import type { EnableSamples } from './samples'
 import { SamplesOffer } from './SamplesOffer'
 import { countsText } from './verdict'
 import './rehearsal.css'
 
 /** The next steps that the screen can take for the user. */
 export interface Remedies {
-  enableSamples: EnableSamples | undefined
   onEnabled: () => void
   allowReads: () => void
 }
@@ -101,7 +99,7 @@ function Omissions({ cluster, of, remedies }: Omit<Props, 'of'> & { of: [Omissio
     <div className="rehearsal-omission" data-reason={reason}>
       <div><strong>{t('rehearsal.verdict.not_rehearsed')}{subjects && ': '}</strong>{subjects}</div>
       <div>{translated ?? text}</div>
-      {offers && <SamplesOffer cluster={cluster} channels={channels} enable={remedies.enableSamples} onEnabled={remedies.onEnabled} />}
+      {offers && <SamplesOffer cluster={cluster} channels={channels} onEnabled={remedies.onEnabled} />}
       {reason === 'reads_off' && remedies && <div><Button onClick={remedies.allowReads}>{t('rehearsal.withReads')}</Button></div>}
       {translated && !offers && reason !== 'reads_off' && <Original text={[...new Set(of.map((one) => one.text))].join(' ')} />}
     </div>

@@ -11,7 +11,7 @@ import { manualHref } from '../router/manual'
 import { href } from '../router/router'
 import { Failed } from '../ui/states'
 import { plainSpec } from '../values/binding'
-import { type EnableSamples, enableSamples, offeredSamples, samplesPath, useRehearsalRole } from './samples'
+import { enableSamples, offeredSamples, samplesPath, useRehearsalRole } from './samples'
 import './rehearsal.css'
 
 const defaultDays = 7
@@ -29,7 +29,6 @@ function Storage({ cluster, n }: { cluster: Cluster; n: number }): ReactNode {
 interface Props {
   cluster: Cluster
   channels: string[]
-  enable?: EnableSamples | undefined
   onEnabled?: () => void
 }
 
@@ -43,11 +42,11 @@ function choicesOf(channels: string[]): Choice[] {
   return channels.length > 1 ? [{ label: t('rehearsal.samples.enableAll', { n: channels.length }), names: channels }, ...each] : each
 }
 
-export function SamplesOffer({ cluster, channels, enable = enableSamples, onEnabled }: Props): ReactNode {
+export function SamplesOffer({ cluster, channels, onEnabled }: Props): ReactNode {
   const queries = useQueryClient()
   const change = useMutation({
     mutationFn: async ({ names }: Choice) => {
-      for (const name of names) await enable(cluster.id, name)
+      for (const name of names) await enableSamples(cluster.id, name)
     },
     onSuccess: () => onEnabled?.(),
     onSettled: () => queries.invalidateQueries({ queryKey: ['c', cluster.id] }),
@@ -67,14 +66,14 @@ export function SamplesOffer({ cluster, channels, enable = enableSamples, onEnab
   )
 }
 
-interface ChannelProps extends Pick<Props, 'cluster' | 'enable'> {
+interface ChannelProps extends Pick<Props, 'cluster'> {
   channel: string
   /** The page shows several channels. */
   named?: boolean
 }
 
 /** Whether a channel retains samples, for its own page and that of its integration. A channel that moves its processed files needs none. */
-export function ChannelSamples({ cluster, channel, named, enable }: ChannelProps): ReactNode {
+export function ChannelSamples({ cluster, channel, named }: ChannelProps): ReactNode {
   const [open, setOpen] = useState(false)
   const spec = plainSpec(useDefinition(cluster.id, 'channel', channel).data)
   const schema = useKinds(cluster.id).data?.find((one) => one.name === 'channel')?.schema
@@ -92,7 +91,7 @@ export function ChannelSamples({ cluster, channel, named, enable }: ChannelProps
         <>
           <p className="small">{t('rehearsal.help')} <a href={manualHref('tasks/rehearsals', cluster.id)}>{t('rehearsal.manual')}</a></p>
           {content === 'none' && <p className="small">{t('rehearsal.reason.no_content')}</p>}
-          {content !== 'none' && n === 0 && <SamplesOffer cluster={cluster} channels={[channel]} enable={enable} />}
+          {content !== 'none' && n === 0 && <SamplesOffer cluster={cluster} channels={[channel]} />}
           {n > 0 && <Storage cluster={cluster} n={n} />}
           {n > 0 && may(cluster, 'developer') && <p className="small"><a href={href(['c', cluster.id, 'd', 'channel', channel], { tab: 'form' })}>{t('rehearsal.samples.change')}</a></p>}
         </>

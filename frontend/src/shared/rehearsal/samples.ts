@@ -9,10 +9,8 @@ export const offeredSamples = 200
 
 export const samplesPath = ['messages', 'samples'] as const
 
-export type EnableSamples = (cluster: string, channel: string) => Promise<void>
-
 /** Changes only this setting, and retains a number that another user has set meanwhile. */
-export const enableSamples: EnableSamples = async (cluster, name) => {
+export async function enableSamples(cluster: string, name: string): Promise<void> {
   const { spec, version } = await api.showDefinition(cluster, { kind: 'channel', name })
   if (getAt(spec, samplesPath)) return
   const body = { spec: setAt(spec, samplesPath, offeredSamples), reason: t('rehearsal.samples.reason') }

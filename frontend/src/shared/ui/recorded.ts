@@ -44,6 +44,9 @@ function promotionReason(reason: string): string {
 export function revisionReason({ actor = '', reason = '' }: { actor?: string | undefined; reason?: string | undefined }): string {
   if (promotionMark.test(reason)) return promotionReason(reason.replace(promotionMark, ''))
   if (reason === 'discard local changes') return t('recorded.reason.discard')
+  if (reason === 'integration saved') return t('undo.reason.saved')
+  const [, verb, revision = ''] = /^(undo|restore) revision (\d+)$/.exec(reason) ?? []
+  if (verb) return t(verb === 'undo' ? 'undo.reason.undo' : 'undo.reason.restore', { revision })
   const key = actor.startsWith(nodePrefix) ? reasons.get(reason) : undefined
   return key ? t(key) : reason
 }

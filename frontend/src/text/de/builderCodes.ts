@@ -259,7 +259,7 @@ export const builderCodes = {
   'builder.problem.bytes': '„Beliebige Datei, unverändert“ muss das Format der Quelle und der Datei oder des Anhangs sein. Auch eine HTTP-API kann sie unverändert erhalten.',
   'builder.problem.channel_public': 'Alle, die den Knoten erreichen, können Daten senden. Wählen Sie unter Zugriff Zugangsdaten.',
   'builder.problem.choice': '„{value}“ ist hier nicht möglich. Wählen Sie aus: {choices}.',
-  'builder.problem.column_absent': 'Die Tabelle hat keine Spalte {name} und wird nie geändert. Legen Sie die Spalte in der Datenbank an oder ordnen Sie sie nicht zu.',
+  'builder.problem.column_absent': 'Die Tabelle hat keine Spalte {name}. Legen Sie die Spalte in der Datenbank an oder ordnen Sie sie nicht zu.',
   'builder.problem.column_notation': '{path} hat ein anderes Format als die übrigen Spalten des Beispiels und wird in seinem eigenen gelesen. Prüfen Sie, ob es sich um einen Tippfehler handelt.',
   'builder.problem.column_type_differs': 'Der Typ {declared} kann nicht jeden Wert seiner Quelle speichern. Solche Datensätze werden abgelehnt.',
   'builder.problem.column_type_required': '{path} wird mit Dezimalkomma gelesen, aber eine numerische Spalte hat einen Punkt. Setzen Sie den Typ in der Quelle unter „Felder und Typen“: Zahl für eine numerische Spalte, Text für eine Textspalte.',

@@ -258,7 +258,7 @@ export const builderCodes = {
   'builder.problem.bytes': '“Any file, unchanged” must be the format of both the source and the file or attachment. An HTTP API can also receive it unchanged.',
   'builder.problem.channel_public': 'Anyone who can reach the node can send data. Choose a credential under Access.',
   'builder.problem.choice': '“{value}” is not possible here. Choose one of: {choices}.',
-  'builder.problem.column_absent': 'The table has no column {name}, and is never altered. Add the column in the database, or do not map it.',
+  'builder.problem.column_absent': 'The table has no column {name}. Add the column in the database, or do not map it.',
   'builder.problem.column_notation': '{path} has another format than the other columns of the sample, and is read with its own. Check that this is not a typing error.',
   'builder.problem.column_type_differs': 'The type {declared} cannot store every value of its source. Such records are rejected.',
   'builder.problem.column_type_required': '{path} is read with a decimal comma, but a numeric column has a point. Set its type under the source\'s “Fields and types”: a number for a numeric column, or text for a text column.',

@@ -20,7 +20,7 @@ func sourceProblems(t *testing.T, starter, address string) string {
 	start := items[slices.IndexFunc(items, func(s integrationapi.Starter) bool { return s.ID == starter })]
 	var codes []string
 	for _, p := range (Editor{Snapshot: snapshot}).Preview(t.Context(), integrationapi.PreviewRequest{Model: start.Model}).Problems {
-		if strings.HasPrefix(p.At, "source") {
+		if strings.HasPrefix(p.At, "source") && p.Code != "invalid" { // this test has no TCP connector
 			codes = append(codes, p.Code)
 		}
 	}

@@ -18,8 +18,9 @@ import { entriesOf, type Entry, problemsOf } from './parts'
 import { Pipeline } from './Pipeline'
 import { problemsOfDraft } from './problems'
 import { fieldsOfStage, fieldsOfTarget } from './responses'
+import { Review } from './Review'
 import { ShapeChanges } from './Sample'
-import { type Outcome, Save } from './Save'
+import type { Outcome } from './Save'
 import { Settings } from './Settings'
 import { useSync } from './sync'
 
@@ -86,15 +87,15 @@ function Header({ entries, onSaved, onDiscard }: Exits & { entries: readonly Ent
       {errors.length > 0 && <Button variant="subtle" onClick={showError}>{t('builder.todo', { n: errors.length })}</Button>}
       <Button variant="default" onClick={() => (version === 0 ? onDiscard() : setDialog('discard'))}>{t(version === 0 ? 'action.cancel' : 'action.discard')}</Button>
       {may(cluster, 'developer') && <Button disabled={errors.length > 0 || synced !== version} onClick={() => setDialog('save')}>{t(opened ? 'builder.review' : 'builder.create')}</Button>}
-      {dialog === 'save' && <Save onSaved={onSaved} onClose={close} />}
+      {dialog === 'save' && <Review onSaved={onSaved} onClose={close} />}
       {dialog === 'discard' && <Confirm title={t('builder.discard')} action={t('action.discard')} onConfirm={onDiscard} onClose={close}><p>{t('builder.discard.help')}</p></Confirm>}
     </PageHeader>
   )
 }
 
 function Notices() {
-  const { draft: { opened, failure, restored, sample }, edit } = useEditing()
-  const lines = [!!restored && !sample && t('drafts.restored'), opened?.legacy && t('builder.legacy'), !!opened?.edited.length && t('builder.edited', { files: opened.edited.join(', ') }), ...opened?.warnings ?? []].filter((line) => typeof line === 'string')
+  const { draft: { opened, failure, restored, sample, carried }, edit } = useEditing()
+  const lines = [!!restored && !sample && t('drafts.restored'), carried && t(opened ? 'undo.draft.carried' : 'undo.draft.deleted'), opened?.legacy && t('builder.legacy'), !!opened?.edited.length && t('builder.edited', { files: opened.edited.join(', ') }), ...opened?.warnings ?? []].filter((line) => typeof line === 'string')
   return (
     <>
       {lines.length > 0 && <div className="box warn small" role="status">{lines.map((line) => <div key={line}>{line}</div>)}</div>}

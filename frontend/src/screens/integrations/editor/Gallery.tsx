@@ -11,6 +11,7 @@ import { Confirm } from '../../../shared/ui/Confirm'
 import { PageHeader } from '../../../shared/ui/PageHeader'
 import { Failed, Shown } from '../../../shared/ui/states'
 import { t } from '../../../text'
+import { Drafts } from '../Drafts'
 import { optionText } from './context'
 import { type Draft, freeName, newDraft } from './draft'
 import { groupJobs } from './jobs'
@@ -26,6 +27,7 @@ export function Gallery({ cluster, onStart }: { cluster: Cluster; onStart: (draf
       <PageHeader title={t('place.guide')} help={t('builder.gallery.help')}>
         <Button variant="default" component="a" href={href(['c', cluster.id, 'package'])}>{t('builder.gallery.code')}</Button>
       </PageHeader>
+      <Drafts cluster={cluster} />
       <div className="toolbar">
         <TextInput
           type="search" w={340} aria-label={t('list.search')} placeholder={t('builder.gallery.search')} leftSection={<Search size={14} aria-hidden />}

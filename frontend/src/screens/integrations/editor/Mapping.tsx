@@ -34,13 +34,12 @@ export function Mapping({ index, target }: { index: number; target: IntegrationT
   const at = ['targets', index, 'fields']
   const { fields = [] } = target
   const { examples = {} } = draft.targets[index]?.description ?? {}
-  const isWorkbook = (target.file ?? target.mail?.attachment)?.format === 'xlsx'
   const move = (from: number, to: number) => {
     set(at, moved(fields, from, to))
     setOpen(to)
   }
-  // A cell of a workbook has the type of its field.
-  const adoptType = (i: number, type: string | undefined) => isWorkbook && !fields[i]?.type && set([...at, i, 'type'], type)
+  const noteChosen = (to: string) => edit((now) => put(now, ['targets', index, 'chosen'], [...now.targets[index]?.chosen ?? [], to]))
+  const add = (name: string) => set([...at, fields.length], { to: pathFor(target, name), ...(draft.opened && target.sql?.create && { add_column: true }) })
   const uses = JSON.stringify([draft.model.steps, draft.model.targets.map((one) => [one.when, one.file, one.mail, one.publish, one.fields?.map((field) => field.value)])]).replaceAll(/"\w+":/g, '')
   const unused = (draft.model.source.fields ?? []).filter(({ path }) => !uses.includes(JSON.stringify(path).slice(1, -1))).map(({ path }) => pathLabel(path))
   return (
@@ -57,7 +56,7 @@ export function Mapping({ index, target }: { index: number; target: IntegrationT
             <FieldName at={[...at, i]} name={fieldLabel(target, field.to)} field={field} example={examples[field.to]} />
             {!field.value && target.sql?.scope?.[pathLabel(field.to)]
               ? <span className="small quiet">{t('builder.scope.fills')}</span>
-              : <Value at={[...at, i, 'value']} label={t('builder.valueOf', { name: fieldLabel(target, field.to) })} isMapping example={examples[field.to]} onField={({ type }) => adoptType(i, type)} />}
+              : <Value at={[...at, i, 'value']} label={t('builder.valueOf', { name: fieldLabel(target, field.to) })} isMapping example={examples[field.to]} onField={() => noteChosen(field.to)} />}
             <IconButton icon={SlidersHorizontal} label={t('builder.options')} aria-expanded={open === i} onClick={() => setOpen(open === i ? undefined : i)} />
             {open === i && (
               <div className="builder-stack builder-options">
@@ -74,7 +73,7 @@ export function Mapping({ index, target }: { index: number; target: IntegrationT
           </div>
         ))}
       </div>
-      {isOpenEnded(target) && <AddNamed label="builder.field.new" used={fields.map((one) => fieldLabel(target, one.to))} onAdd={(name) => set([...at, fields.length], { to: pathFor(target, name) })} />}
+      {isOpenEnded(target) && <AddNamed label="builder.field.new" used={fields.map((one) => fieldLabel(target, one.to))} onAdd={add} />}
       {fields.length > 0 && unused.length > 0 && <p className="small quiet builder-wrap">{t('builder.unused', { names: unused.slice(0, 20).join(', ') + (unused.length > 20 ? ', …' : '') })}</p>}
     </>
   )
@@ -120,6 +119,7 @@ function FieldOptions({ at, target, field }: { at: Path; target: IntegrationTarg
         {cellFormats && <Text at={[...at, 'cell_format']} label="builder.cellFormat" offers={cellFormats} placeholder={t('builder.write.standard')} />}
         {offersOnEmpty(target, field) && <Choice at={[...at, 'on_empty']} label="builder.emptyValue" group="emptyField" values={emptyChoices(target, field)} />}
       </div>
+      {(target.sql?.create === true || field.add_column) && <Check at={[...at, 'add_column']} label="builder.field.addColumn" help="builder.field.addColumn.help" />}
       <Check at={[...at, 'required']} label="builder.field.required" />
       {['upsert', 'update'].includes(target.sql?.mode ?? '') && (target.sql?.on_empty !== 'retain' || field.retain) && <Check at={[...at, 'retain']} label="builder.field.retain" />}
       {offersOmitNull(target, field) && <Check at={[...at, 'retain']} label="builder.field.omitNull" />}

@@ -21,7 +21,6 @@ import { isUsed, typeOf } from './Connection'
 import { isWithin, problemText, useEditing } from './context'
 import { onInvalidOf } from './defaults'
 import { put } from './draft'
-import { enableSamplesOf } from './enableSamples'
 import { outcomeTexts } from './outcome'
 import { entriesOf } from './parts'
 
@@ -67,8 +66,9 @@ export function Save({ onSaved, onClose }: { onSaved: (outcome: Outcome) => void
           </div>
         ))}
         {plan.data?.memory && <MemoryNotice notice={plan.data.memory} forget={answers.forget} onChange={(forget) => setAnswers({ ...answers, forget })} />}
-        {opened && <Rehearsal name={opened.model.name} definitions={definitions} plan={plan.data} />}
+        {opened && <Rehearsal definitions={definitions} plan={plan.data} />}
         <Shown of={plan}>{(planned) => <Plan plan={planned} />}</Shown>
+        {draft.carried && <p className="small quiet">{t(opened ? 'undo.draft.carried' : 'undo.draft.deleted')}</p>}
         {opened && <TextInput label={t('builder.save.reason')} maxLength={500} value={answers.reason} onChange={(event) => setAnswers({ ...answers, reason: event.currentTarget.value })} />}
         {saving.isError && <Failed error={saving.error} />}
       </div>
@@ -77,13 +77,13 @@ export function Save({ onSaved, onClose }: { onSaved: (outcome: Outcome) => void
 }
 
 /** Starts after the dry run. It assumes consent to the dialog's questions, because it saves nothing. */
-function Rehearsal({ name, definitions, plan }: { name: string; definitions: IntegrationNewDefinition[]; plan: IntegrationSaved | undefined }) {
-  const { cluster, id, draft: { model, opened } } = useEditing()
+function Rehearsal({ definitions, plan }: { definitions: IntegrationNewDefinition[]; plan: IntegrationSaved | undefined }) {
+  const { cluster, draft: { model, opened } } = useEditing()
   const changes = plan !== undefined && plan.changes.length + plan.files.length > 0
   const base = opened?.base ?? ''
   const proposal = useMemo(() => (changes ? { integration: { model, definitions, base, overwrite: true, abandon: true } } : undefined), [changes, model, definitions, base])
   const rehearsing = useRehearsal(cluster, proposal)
-  return changes && <RehearsalBox cluster={cluster} of={rehearsing} enableSamples={enableSamplesOf(name, id)} />
+  return changes && <RehearsalBox cluster={cluster} of={rehearsing} />
 }
 
 function Plan({ plan: { changes, files, warnings, integration } }: { plan: IntegrationSaved }) {

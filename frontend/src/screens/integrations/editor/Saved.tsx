@@ -38,6 +38,7 @@ export function Saved({ cluster, outcome, onRestart }: { cluster: Cluster; outco
       </PageHeader>
       {saved.inactive.map((problem) => <div key={problem} className="box warn" role="alert">{problem}</div>)}
       {saved.memory?.effect === 'outdated' && <div className="box warn" role="status">{t('builder.memory.retained')}</div>}
+      {summary?.sources.map(({ loopback, detail }) => loopback && <div key={detail} className="box warn" role="status"><code>{detail}</code> {t('integrations.loopback')}</div>)}
       {known && <NewApiKey value={known.secret} />}
       <KnownSecret value={known}>
         {summary && <TryIt cluster={cluster} of={summary} sample={sample} scheduled={Boolean(source.job)} />}

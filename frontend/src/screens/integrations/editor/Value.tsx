@@ -35,7 +35,7 @@ interface Props {
   /** What the target's example has here. It is offered as a constant. */
   example?: string | undefined
   /** Follows the choice of a field. */
-  onField?: (field: IntegrationSourceField) => void
+  onField?: () => void
 }
 
 /** The options that are not fields start with a dot, which no path does. */
@@ -56,8 +56,7 @@ export function Value({ at, label, isMapping = false, isConstant = false, exampl
     else if (next === 'null') set({ null: true })
     else if (next === 'each') set(kind === 'each' ? value : listAsText(listsOf(fields)[0] ?? '', fields))
     else if (next !== kind) set(next === 'template' && value?.from ? { template: `{${value.from}}` } : {})
-    const field = fields.find(({ path }) => path === option)
-    if (field) onField?.(field)
+    if (fields.some(({ path }) => path === option)) onField?.()
   }
   const offered = kinds.filter((one) => one !== 'each' || kind === 'each' || listsOf(fields).length > 0)
   const others = [...(isMapping && value ? [{ value: '.', label: t('builder.unmapped') }] : []), ...offered.map((one) => ({ value: `.${one}`, label: optionText('value', one) }))]

@@ -1,4 +1,4 @@
-// The state of the editor. Only its memory has samples and typed values; see stored.ts.
+// The state of the editor. Only its memory has samples and secrets; see stored.ts.
 import { useSyncExternalStore } from 'react'
 import { getAt, type Path } from '../../../api/pointer'
 import type {
@@ -30,6 +30,8 @@ export interface Part {
   namePart?: string
   /** Asks for the current fields, and for proposals for those that are not mapped. */
   match?: boolean
+  /** The fields whose value the user has chosen since the last request. */
+  chosen?: string[] | undefined
 }
 
 export interface Draft {
@@ -66,6 +68,10 @@ export interface Draft {
   failure?: unknown
   /** When the draft was stored, if it was restored. */
   restored?: string
+  /** The version on which it is based is unknown, so the model in `opened` is a later one. */
+  lacksOriginal?: boolean
+  /** It was merged with a later version, or has outlived its integration. */
+  carried?: boolean
 }
 
 let parts = 0

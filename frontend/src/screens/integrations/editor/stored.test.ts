@@ -3,10 +3,10 @@ import type { Cluster, IntegrationModel } from '../../../api/types'
 import { hasUnsaved } from '../../../shared/ui/unsaved'
 import { type Draft, editDraft, getDraft, newDraft, put, restoreDraft, setDraft } from './draft'
 import { problemsOfDraft } from './problems'
-import { draftId, listStored } from './stored'
+import { listStored, newDraftId } from './stored'
 
 const cluster = { id: 'c', signed_in_as: 'ann' } as Cluster
-const id = draftId(cluster, '')
+const id = newDraftId(cluster, 'a')
 const everything = () => Object.keys(localStorage).map((key) => localStorage.getItem(key)).join()
 const plain: IntegrationModel = { version: 1, name: 'orders', source: {}, targets: [{ name: 'db', fields: [{ to: 'id', value: { from: 'id' } }] }] }
 
@@ -52,12 +52,21 @@ it('stores no sample, no value from it and no secret, and demands the missing va
   ])
 })
 
+it('retains typed values, unless their field is a secret', () => {
+  const fields = [{ to: 'currency', value: { constant: 'EUR' } }, { to: 'origin', value: { from: 'shop', default: 'Web shop' } }, { to: 'json.api_key', value: { constant: 'PRIVATE' } }]
+  const model = { ...plain, targets: [{ name: 'api', fields }] }
+  edit({ ...newDraft(model, []), analysis: { model, records: '[{"currency":"EUR"}]', questions: [], lists: [], added: [], removed: [] } })
+  restart()
+  restoreDraft(id)
+  expect(getDraft(id)?.model.targets[0]?.fields).toEqual([fields[0], fields[1], { to: 'json.api_key', value: { constant: '•••' } }])
+})
+
 it('lists a draft for its user only, until it is discarded', () => {
   setDraft(id, newDraft(plain, []))
   expect(listStored(cluster)).toEqual([])
   editDraft(id, (now) => now)
   expect(hasUnsaved()).toBe(false)
-  expect(listStored(cluster)).toMatchObject([{ id, name: 'orders', isNew: true }])
+  expect(listStored(cluster)).toMatchObject([{ id, name: 'orders', isNew: true, query: { draft: 'a' } }])
   expect(listStored({ ...cluster, signed_in_as: 'an' })).toEqual([])
   setDraft(id, undefined)
   expect(listStored(cluster)).toEqual([])
@@ -68,8 +77,8 @@ it('retains the base, values and sample of a saved integration', () => {
   edit(newDraft(model, [], { model, base: 'v1', edited: [] }))
   expect(everything()).not.toContain('PRIVATE')
   restart()
-  restoreDraft(id, { model, base: 'v2', edited: [] })
-  expect(getDraft(id)).toMatchObject({ model, opened: { base: 'v1' } })
+  restoreDraft(id, { model: { ...model, name: 'later' }, base: 'v2', edited: [] })
+  expect(getDraft(id)).toMatchObject({ model, opened: { base: 'v1', model }, lacksOriginal: false })
 })
 
 it('asks before closing if the store is full', () => {

@@ -159,7 +159,7 @@ async function describeTarget(request: Request, draft: Draft, index: number): Pr
   const model = follows ? put(draft.model, ['targets', index, 'fields'], undefined) : draft.model
   const description = await request('describe', { model, target: index, definitions: draft.definitions, document: part.document?.text, match: part.match })
   // Opening an integration or restoring a draft does not change it.
-  const isOpening = (draft.opened ?? draft.restored) && part.settings === undefined && !follows && !part.match
+  const isOpening = (draft.opened ?? draft.restored ?? draft.carried) && part.settings === undefined && !follows && !part.match
   const result = isOpening || description.error ? draft.model : description.model
   const proposed = result.targets[index] ?? target
   const hasChosen = !!target.fields?.length && part.choices !== choicesOf(target)
@@ -171,6 +171,14 @@ async function describeTarget(request: Request, draft: Draft, index: number): Pr
   }
   const described = put({ ...draft, model: put(result, ['targets', index], next) }, ['targets', index], { ...part, ...notes, description, upstream, match: false })
   return withURL(described, next.connection, description.url)
+}
+
+/** Asks for the types of the fields whose value the user has chosen. */
+async function typeChosen(request: Request, draft: Draft, index: number): Promise<Draft> {
+  const chosen = draft.targets[index]?.chosen
+  if (!chosen) return draft
+  const { model } = await request('describe', { model: draft.model, target: index, chosen })
+  return put(put(draft, ['model', 'targets', index, 'fields'], model.targets[index]?.fields), ['targets', index, 'chosen'], undefined)
 }
 
 function withChoices(proposed: IntegrationTarget, { each, sql }: IntegrationTarget): IntegrationTarget {
@@ -202,6 +210,7 @@ function* stagesOf(current: () => Draft): Generator<Stage> {
   yield* [rename, selectRecords, analyze]
   const { steps, targets } = current()
   yield* steps.map((_, i): Stage => (send, draft) => describeLookup(send, draft, i))
+  yield* targets.map((_, i): Stage => (send, draft) => typeChosen(send, draft, i))
   yield* targets.map((_, i): Stage => (send, draft) => describeTarget(send, draft, i))
   yield* steps.map((_, i): Stage => (send, draft) => describeChanged(send, draft, i))
   yield (send, draft) => preview(send, withDefaults(draft))

@@ -1,0 +1,36 @@
+// The integration's question in To do: whether records are delivered again after an undo or another change.
+import { Button } from '@mantine/core'
+import { type ReactNode, useState } from 'react'
+import { may } from '../../api/role'
+import { useTodo } from '../../api/todo'
+import type { Cluster } from '../../api/types'
+import { todoAt } from '../../shared/router/behind'
+import { DecideInputs } from '../../shared/todo/DecideInputs'
+import { DecideKeys } from '../../shared/todo/DecideKeys'
+import type { Task } from '../../shared/todo/task'
+import { t } from '../../text'
+
+export function Redelivery({ cluster, name }: { cluster: Cluster; name: string }): ReactNode {
+  const [task, setTask] = useState<Extract<Task, { type: 'unconfirmedKeys' }>>()
+  const unconfirmed = useTodo(cluster, 10_000).items.find((one) => one.unconfirmed && one.subject === name)?.unconfirmed
+  const Decide = task?.unconfirmed.inputs ? DecideInputs : DecideKeys
+  const decide = (verb: 'redeliver' | 'accept'): void => setTask(unconfirmed && { type: 'unconfirmedKeys', cluster, integration: name, unconfirmed, verb })
+  // To do explains the steps for input that the node cannot deliver.
+  const decidesHere = may(cluster, 'operator') && !unconfirmed?.inputs?.manual
+  return (
+    <>
+      {unconfirmed && (
+        <div className="box warn" role="status">
+          <strong>{t('undo.redeliver')}</strong>
+          <p>{t('undo.redeliver.help', { targets: unconfirmed.targets.join(', ') })}</p>
+          <div className="row wrap">
+            {decidesHere && <Button onClick={() => decide('redeliver')}>{t('memory.redeliver')}</Button>}
+            {decidesHere && <Button variant="default" onClick={() => decide('accept')}>{t('memory.accept')}</Button>}
+            <a href={todoAt(cluster.id)}>{t('undo.redeliver.todo')}</a>
+          </div>
+        </div>
+      )}
+      {task && <Decide {...task} onClose={() => setTask(undefined)} />}
+    </>
+  )
+}
