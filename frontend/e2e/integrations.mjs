@@ -122,12 +122,12 @@ async function changedInput({ page, step, look, at, row, button, drop, dialog, w
 
 async function draftAndUndo(env) {
   const { page, step, look, at, button, dialog, test } = env
-  const { constant, start, upload } = builderDriver(env)
+  const builder = builderDriver(env)
   const saved = async () => (await test.api('integrations/stock/model')).model
   await step('a draft survives a reload and another user’s save, and its conflict is decided by field', async () => {
     await at('/guide?edit=stock')
     await page.getByRole('group', { name: 'Targets' }).locator('.builder-card').click()
-    await constant('qty', '1000')
+    await builder.constant('qty', '1000')
     const opened = await test.api('integrations/stock/model')
     opened.model.source.channel.file.pattern = '*.txt'
     opened.model.targets[0].fields[0].value = { constant: '1' }
@@ -159,8 +159,8 @@ async function draftAndUndo(env) {
     assert.deepEqual([source.channel.file.pattern, targets[0].fields[0].value], ['*.csv', { from: 'qty' }])
   })
   await step('New integration opens the gallery although a draft exists', async () => {
-    await start('Load files into a table', 'unfinished')
-    await upload('orders.csv', 'id\n1\n')
+    await builder.start('Load files into a table', 'unfinished')
+    await builder.upload('orders.csv', 'id\n1\n')
     await page.getByText('1 read').waitFor()
     await at('/guide')
     await page.locator('.builder-job').first().waitFor()

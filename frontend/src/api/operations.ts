@@ -100,6 +100,7 @@ import type {
   IntegrationForgetRequest,
   IntegrationForgotten,
   IntegrationGallery,
+  IntegrationHistoryEntry,
   IntegrationKeysDecision,
   IntegrationMemory,
   IntegrationOpened,
@@ -121,7 +122,6 @@ import type {
   IntegrationSummary,
   IntegrationUndoRequest,
   IntegrationUndone,
-  IntegrationVersion,
   Invocation,
   Job,
   JobPreview,
@@ -792,7 +792,7 @@ export const integrationHistory = /* @__PURE__ */ operation<{
   name: string
   /** return versions before this revision; use next from the previous page */
   before?: number
-}, List<IntegrationVersion>>('GET', '/integrations/{name}/history')
+}, List<IntegrationHistoryEntry>>('GET', '/integrations/{name}/history')
 
 /** Invoke a service with the request body as input. Returns the service's response unchanged, with X-Service-Status if the service set a status. Internal failure details are returned only to developers. */
 export const invoke = /* @__PURE__ */ rawOperation<{

@@ -6793,8 +6793,8 @@ export interface IntegrationSaved {
   integration?: IntegrationDiff;
 }
 
-/** Version is a revision that changed an integration's package, channel, job or queues. */
-export interface IntegrationVersion {
+/** HistoryEntry is a revision that changed an integration's package, channel, job or queues. */
+export interface IntegrationHistoryEntry {
   revision: number;
   at: string;
   actor: string;
@@ -6854,7 +6854,7 @@ export interface IntegrationUndoRequest {
 /** Undone is the plan or the result of an [UndoRequest]. */
 export interface IntegrationUndone {
   /** the change that is undone, or the version that is restored */
-  version: IntegrationVersion;
+  version: IntegrationHistoryEntry;
   /** the change created the integration, so only a deletion undoes it; only in a dry run */
   deletes?: boolean;
   /** with later changes; each needs an answer */

@@ -51,12 +51,12 @@ the queues of an integration.`,
 	return cmd
 }
 
-func versionText(v integrationapi.Version) string {
+func versionText(v integrationapi.HistoryEntry) string {
 	text := fmt.Sprintf("revision %d, %s, by %s: %s", v.Revision, screen.LocalTime(v.At), v.Actor, v.Reason)
 	return screen.Clean(strings.TrimSuffix(text, ": "))
 }
 
-func showVersion(o *screen.Screen, v integrationapi.Version) {
+func showVersion(o *screen.Screen, v integrationapi.HistoryEntry) {
 	o.Line("%s", o.Paint(screen.Bold, versionText(v)))
 	if v.Op != odb.Update {
 		o.Line("  %s the integration", v.Op)

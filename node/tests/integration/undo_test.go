@@ -3,6 +3,7 @@ package integration_test
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,7 +14,9 @@ import (
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/integrationapi"
+	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/node/wire/serviceapi"
+	"signalbox.internal/odb"
 )
 
 // runCLI returns the output of a command on a node.
@@ -47,7 +50,7 @@ func (d *draft) undoFails(in integrationapi.UndoRequest, status int, code string
 	}
 }
 
-func (d *draft) history(before *int64) api.List[integrationapi.Version] {
+func (d *draft) history(before *int64) api.List[integrationapi.HistoryEntry] {
 	d.t.Helper()
 	return kittest.Must(d.n.API.Call(d.t.Context(), integrationapi.IntegrationHistory, integrationapi.IntegrationHistoryInput{Name: d.Model.Name, Before: before}))(d.t)
 }
@@ -135,7 +138,7 @@ func TestUndoOfRenamesAndManualCode(t *testing.T) {
 	d.has(d.open().Model, `"name":"file-to-table","source"`, `"connection":"incoming"`)
 }
 
-func TestUndoStrandsNoMessages(t *testing.T) {
+func TestUndoRestoresQueuesAndStrandsNoMessages(t *testing.T) {
 	t.Parallel()
 	n := editorNode(t)
 	n.Apply(`{kind: outgoing, name: partner, spec: {type: http, url: "` + n.Traffic + `", allow: [127.0.0.1]}}`)
@@ -148,11 +151,18 @@ func TestUndoStrandsNoMessages(t *testing.T) {
 	d.has(d.undo(integrationapi.UndoRequest{}).Plan, direct.Base, `"op":"delete","kind":"channel"`)
 	d.has(d.undo(integrationapi.UndoRequest{}).Plan, queued.Base, `"op":"create","kind":"channel"`)
 
+	original := d.open().Model
+	queue := queued.Changes[slices.IndexFunc(queued.Changes, func(c revisionapi.Change) bool { return c.Kind == "channel" && c.Op == odb.Create })]
+	d.prints("set channel "+queue.Name+" messages.samples=200", "revision")
+	d.Model.Doc = "a draft"
+	d.has(d.post(integrationapi.RebaseDraft, integrationapi.RebaseRequest{Model: d.Model, Original: &original}), `"doc":"a draft"`, `"queue_channel":{"messages":{"samples":200}}`, `"conflicts":[]`)
+	d.has(d.undo(integrationapi.UndoRequest{}).Plan, queued.Base)
+
 	d.prints("integrations pause blank --target api", "paused")
 	if got := n.Do(http.MethodPost, "/orders", `{"id":1}`, "Content-Type", "application/json"); got.Status >= 300 {
 		t.Fatalf("got %d %s", got.Status, got.Body)
 	}
-	d.undoFails(integrationapi.UndoRequest{}, http.StatusConflict, "undo_strands_messages")
+	d.undoFails(integrationapi.UndoRequest{Revision: queued.Revision}, http.StatusConflict, "undo_strands_messages")
 	d.has(d.open().Base, queued.Base)
 }
 

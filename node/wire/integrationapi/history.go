@@ -11,8 +11,8 @@ import (
 	"signalbox.internal/odb"
 )
 
-// Version is a revision that changed an integration's package, channel, job or queues.
-type Version struct {
+// HistoryEntry is a revision that changed an integration's package, channel, job or queues.
+type HistoryEntry struct {
 	Revision int64     `json:"revision"`
 	At       time.Time `json:"at"`
 	Actor    string    `json:"actor"`
@@ -30,7 +30,7 @@ type IntegrationHistoryInput struct {
 }
 
 // IntegrationHistory is GET /integrations/{name}/history.
-var IntegrationHistory = wire.Op[IntegrationHistoryInput, api.List[Version]]{
+var IntegrationHistory = wire.Op[IntegrationHistoryInput, api.List[HistoryEntry]]{
 	ID:      "integrationHistory",
 	Method:  http.MethodGet,
 	Path:    "/integrations/{name}/history",
@@ -76,7 +76,7 @@ type UndoRequest struct {
 
 // Undone is the plan or the result of an [UndoRequest].
 type Undone struct {
-	Version   Version      `json:"version" jsonschema:"the change that is undone, or the version that is restored"`
+	Version   HistoryEntry `json:"version" jsonschema:"the change that is undone, or the version that is restored"`
 	Deletes   bool         `json:"deletes,omitempty" jsonschema:"the change created the integration, so only a deletion undoes it; only in a dry run"`
 	Conflicts []Conflict   `json:"conflicts" jsonschema:"with later changes; each needs an answer"`
 	Model     *model.Model `json:"model,omitempty" jsonschema:"the resulting one; absent like plan"`

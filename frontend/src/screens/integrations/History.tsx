@@ -4,7 +4,7 @@ import { useInfiniteQuery } from '@tanstack/react-query'
 import type { ReactNode } from 'react'
 import * as api from '../../api/operations'
 import { may } from '../../api/role'
-import type { Cluster, IntegrationVersion } from '../../api/types'
+import type { Cluster, IntegrationHistoryEntry } from '../../api/types'
 import { IntegrationChanges } from '../../shared/changes/IntegrationChanges'
 import { href } from '../../shared/router/router'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
@@ -34,7 +34,7 @@ export function History({ cluster, name, onChoose, onClose }: Props): ReactNode 
     getNextPageParam: ({ next }) => (next ? Number(next) : undefined),
   })
   const versions = history.data?.pages.flatMap((page) => page.items)
-  const actions = ({ revision, op }: IntegrationVersion, isCurrent: boolean): ReactNode => may(cluster, 'developer') && op !== 'delete' && (
+  const actions = ({ revision, op }: IntegrationHistoryEntry, isCurrent: boolean): ReactNode => may(cluster, 'developer') && op !== 'delete' && (
     <>
       {!isCurrent && <Button variant="default" onClick={() => onChoose({ revision, restore: true })}>{t('undo.restore')}</Button>}
       {(isCurrent || op === 'update') && <Button variant="default" onClick={() => onChoose({ revision })}>{t('undo.change')}</Button>}
@@ -61,7 +61,7 @@ export function History({ cluster, name, onChoose, onClose }: Props): ReactNode 
   )
 }
 
-export function VersionLine({ cluster, of }: { cluster: Cluster; of: IntegrationVersion }): ReactNode {
+export function VersionLine({ cluster, of }: { cluster: Cluster; of: IntegrationHistoryEntry }): ReactNode {
   return (
     <div className="grow">
       <strong>{time(of.at)} · {actorLabel(of.actor)}</strong>

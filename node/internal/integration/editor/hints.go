@@ -6,13 +6,17 @@ import (
 	"signalbox.internal/node/internal/integration/model"
 )
 
+func newProblem(at, code, message string) model.Problem {
+	return model.Problem{At: at, Code: code, Message: message}
+}
+
 // awaitingSample replaces the errors of the settings that a sample will propose.
 func awaitingSample(problems []model.Problem) []model.Problem {
 	i := slices.IndexFunc(problems, func(p model.Problem) bool { return p.At == "source.columns" && p.Code == "required" })
 	if i < 0 {
 		return problems
 	}
-	problems[i] = model.Problem{At: "source", Code: "sample_required", Message: "provide a sample file, from which the lines and columns are proposed"}
+	problems[i] = newProblem("source", "sample_required", "provide a sample file, from which the lines and columns are proposed")
 	return slices.DeleteFunc(problems, func(p model.Problem) bool { return p.At == "source.columns" })
 }
 
@@ -24,10 +28,9 @@ func localListener(m model.Model) []model.Problem {
 	if !isLocal {
 		return nil
 	}
-	return []model.Problem{{
-		At: "source.channel.tcp.listen", Code: "listens_locally", Args: map[string]string{"address": address, "port": port}, Warning: true,
-		Message: "only senders on the node's own host can reach " + address + "; to accept others, listen on :" + port,
-	}}
+	p := newProblem("source.channel.tcp.listen", "listens_locally", "only senders on the node's own host can reach "+address+"; to accept others, listen on :"+port)
+	p.Args, p.Warning = map[string]string{"address": address, "port": port}, true
+	return []model.Problem{p}
 }
 
 // typeCells gives each chosen field of a workbook that has no type that of its value, because a cell has the type of

@@ -29,7 +29,7 @@ type step struct {
 	before, after state
 }
 
-func (h Handlers) integrationHistory(c *endpoint.Call, in integrationapi.IntegrationHistoryInput) (out api.List[integrationapi.Version], err error) {
+func (h Handlers) integrationHistory(c *endpoint.Call, in integrationapi.IntegrationHistoryInput) (out api.List[integrationapi.HistoryEntry], err error) {
 	snap, err := h.Env.Newest(c.Context())
 	if err == nil && in.Before != nil && *in.Before <= snap.Revision() {
 		snap, err = h.Env.At(c.Context(), max(*in.Before-1, 0))
@@ -122,9 +122,9 @@ func (h Handlers) withFiles(c *endpoint.Call, stored editor.Stored) (_ editor.St
 	return stored, err
 }
 
-func (h Handlers) versionOf(c *endpoint.Call, s *step) (integrationapi.Version, error) {
+func (h Handlers) versionOf(c *endpoint.Call, s *step) (integrationapi.HistoryEntry, error) {
 	r := s.revision
-	v := integrationapi.Version{Revision: r.Revision, At: r.At, Actor: r.Actor.Name, Reason: r.Reason, Op: odb.Update}
+	v := integrationapi.HistoryEntry{Revision: r.Revision, At: r.At, Actor: r.Actor.Name, Reason: r.Reason, Op: odb.Update}
 	own := slices.Concat(s.before.Definitions(), s.after.Definitions())
 	for _, change := range r.Changes {
 		if !slices.ContainsFunc(own, func(def odb.Definition) bool { return def.ID == change.ID }) {
