@@ -4,7 +4,7 @@ import { keepPreviousData, useMutation, useQuery, useQueryClient } from '@tansta
 import { type ReactNode, useMemo, useState } from 'react'
 import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { Cluster, IntegrationAnswers, IntegrationSaved, IntegrationUndone } from '../../api/types'
+import type { Cluster, IntegrationAnswers, IntegrationModel, IntegrationSaved, IntegrationUndone } from '../../api/types'
 import { IntegrationChanges } from '../../shared/changes/IntegrationChanges'
 import { Warnings } from '../../shared/changes/Warnings'
 import { RehearsalBox } from '../../shared/rehearsal/RehearsalBox'
@@ -62,7 +62,7 @@ export function Undo({ cluster, name, choice, onClose }: Props): ReactNode {
       <Shown of={review}>{(undone) => <Subject cluster={cluster} of={undone} restores={!!choice.restore} />}</Shown>
       {conflicts.length > 0 && <div className="box warn" role="status">{t('undo.conflicts', { n: conflicts.length })}</div>}
       <Conflicts of={conflicts} proposed={t('undo.earlier')} answers={answers} onChange={setAnswers} />
-      {plan && <Plan of={plan} />}
+      {plan && <Plan of={plan} model={review.data?.model} />}
       {review.data && <Rehearsal cluster={cluster} of={review.data} />}
       <TextInput mt="md" label={t('builder.save.reason')} maxLength={500} value={reason} onChange={(event) => setReason(event.currentTarget.value)} />
       {undoing.isError && <Failed error={undoing.error} />}
@@ -96,7 +96,17 @@ function Rehearsal({ cluster, of: { model, plan } }: { cluster: Cluster; of: Int
   return proposal && <RehearsalBox cluster={cluster} of={rehearsing} collapsible />
 }
 
-function Plan({ of: plan }: { of: IntegrationSaved }): ReactNode {
+/** Replaces the location with which a warning about the model starts by the names of its part and field. */
+function located(warning: string, model: IntegrationModel | undefined): string {
+  const [location, list, index, field] = /^(source|steps|targets)(?:\.(\d+))?(?:\.fields\.(\d+))?[\w.]*: /.exec(warning) ?? []
+  if (!location) return warning
+  const target = list === 'targets' ? model?.targets[Number(index)] : undefined
+  const name = target?.fields?.[Number(field)]?.to
+  const part = list === 'steps' ? `${t('parts.part.step')} ${Number(index) + 1}` : target ? `${t('parts.part.target')} ${target.name}` : t('parts.part.source')
+  return `${[part, name && t('parts.field', { name })].filter(Boolean).join(' › ')}: ${warning.slice(location.length)}`
+}
+
+function Plan({ of: plan, model }: { of: IntegrationSaved; model: IntegrationModel | undefined }): ReactNode {
   const { changes, files, integration, backlog, memory } = plan
   if (changes.length === 0) return <p role="status"><strong>{t('undo.same')}</strong></p>
   return (
@@ -108,7 +118,7 @@ function Plan({ of: plan }: { of: IntegrationSaved }): ReactNode {
         </div>
       )}
       {memory && <div className="box warn">{t(memory.effect === 'deleted' || memory.effect === 'restarts' ? `builder.memory.${memory.effect}` : 'undo.memory', { n: memory.keys })}</div>}
-      <Warnings of={plan.warnings} />
+      <Warnings of={plan.warnings.map((one) => located(one, model))} />
       {integration && <IntegrationChanges diff={integration} files={files} />}
     </>
   )
