@@ -136,7 +136,8 @@ func TestRandomEditsOfFields(t *testing.T) {
 		conflicts := 0
 		for i := range origin {
 			origin[i], proposed[i], current[i] = random.IntN(3), random.IntN(3), random.IntN(3)
-			if want[i] = current[i]; current[i] == origin[i] {
+			want[i] = current[i]
+			if current[i] == origin[i] {
 				want[i] = proposed[i]
 			} else if proposed[i] != origin[i] && proposed[i] != current[i] {
 				conflicts++
