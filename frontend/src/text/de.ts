@@ -21,6 +21,7 @@ import { definitions } from './de/definitions'
 import { devices } from './de/devices'
 import { diagnostics } from './de/diagnostics'
 import { drafts } from './de/drafts'
+import { undo } from './de/undo'
 import { drift } from './de/drift'
 import { exporting } from './de/export'
 import { failures } from './de/failures'
@@ -103,6 +104,7 @@ export const de = {
   ...devices,
   ...diagnostics,
   ...drafts,
+  ...undo,
   ...drift,
   ...exporting,
   ...failures,
