@@ -4,13 +4,41 @@ import (
 	"context"
 	"net/http"
 	"slices"
+	"strings"
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/internal/platform/secondfactor"
 	"signalbox.internal/node/wire/accessapi"
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 )
+
+var similarAccount = message.Template{Code: "account_differs_in_case", Text: "differs only in case from the existing account {name}; choose another name"}
+
+// CreateAccount stores a new local account.
+func (a *Manager) CreateAccount(ctx context.Context, account odb.Account) error {
+	a.accounts.Lock()
+	defer a.accounts.Unlock()
+	if err := a.checkDistinct(ctx, "create account", account.Name); err != nil {
+		return err
+	}
+	return a.env.Store.CreateAccount(ctx, account)
+}
+
+// checkDistinct rejects a new name that differs from an existing one only in case. Stored accounts
+// with such names remain valid, so names are still looked up exactly.
+func (a *Manager) checkDistinct(ctx context.Context, op, name string) error {
+	all, err := a.env.Store.ListAccounts(ctx)
+	if err != nil || slices.ContainsFunc(all, func(x odb.Account) bool { return x.Name == name }) {
+		return err
+	}
+	var faults odb.Faults
+	if i := slices.IndexFunc(all, func(x odb.Account) bool { return strings.EqualFold(x.Name, name) }); i >= 0 {
+		faults.Report("/name", similarAccount.New("name", all[i].Name))
+	}
+	return faults.Err(op, name)
+}
 
 // UpdateAccount changes an account, and revokes the credentials that the change ends. If in sets a password,
 // hash replaces the stored one; an empty hash removes it.

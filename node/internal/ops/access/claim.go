@@ -99,6 +99,9 @@ func (a *Manager) claimed(ctx context.Context) (bool, error) {
 func (a *Manager) Claim(c *endpoint.Call, name, hash string, browser bool) (signinapi.Claimed, error) {
 	a.accounts.Lock()
 	defer a.accounts.Unlock()
+	if err := a.checkDistinct(c.Context(), "claim account", name); err != nil {
+		return signinapi.Claimed{}, err
+	}
 	account, err := a.env.Store.ClaimAccount(c.Context(), name, hash)
 	if odb.KindOf(err) == odb.Conflict {
 		a.claim.void()

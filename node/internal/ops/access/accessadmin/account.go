@@ -64,7 +64,7 @@ func (h Handlers) createAccount(c *endpoint.Call, req wire.Body[accessapi.Create
 		}
 		account.Password = hash
 	}
-	if err := c.Env.Store.CreateAccount(c.Context(), account); err != nil {
+	if err := h.Access.CreateAccount(c.Context(), account); err != nil {
 		return accessapi.Account{}, err
 	}
 	c.Audit("account created", "subject", account.Name, "role", string(account.Role))
