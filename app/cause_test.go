@@ -23,10 +23,10 @@ func TestWrongPortsHaveCauses(t *testing.T) {
 	}
 }
 
-func TestAnUncertainChangeRetainsItsText(t *testing.T) {
+func TestAnUncertainChangeIsALostResponse(t *testing.T) {
 	t.Parallel()
 	for _, sent := range []bool{false, true} {
-		if p := problemOf(&client.Unreachable{Sent: sent, Err: errSilent}); (p.Diagnosis == nil) != sent {
+		if p := problemOf(&client.Unreachable{Sent: sent, Err: errSilent}); p.Diagnosis.Is(causeResponseLost) != sent {
 			t.Errorf("sent=%t: got the diagnosis %+v", sent, p.Diagnosis)
 		}
 	}

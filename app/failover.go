@@ -8,12 +8,15 @@ import (
 	"net/http"
 	"net/http/httptrace"
 	"net/url"
+	"strings"
 	"sync/atomic"
 	"time"
 
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
+	adminapi "signalbox.internal/node/api"
 	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/responseapi"
 )
 
 // The budget of one cluster's connections. A peer that has become silent, even in the
@@ -110,6 +113,11 @@ func (f *failover) tryAddresses(r *http.Request, body *onceBody) (*http.Response
 			one.Body = body
 		}
 		resp, err := f.base.RoundTrip(one)
+		othersMayKnow := n < len(f.urls)-1 || failed != nil
+		if err == nil && othersMayKnow && lacksStoredResponse(resp) {
+			_ = resp.Body.Close()
+			continue
+		}
 		if err == nil {
 			f.last.Store(int64(i))
 			f.notes.tried(i, nil)
@@ -128,6 +136,12 @@ func (f *failover) tryAddresses(r *http.Request, body *onceBody) (*http.Response
 		}
 	}
 	return nil, failed
+}
+
+// lacksStoredResponse reports whether a node was asked for the response to a write that it did not run.
+func lacksStoredResponse(resp *http.Response) bool {
+	asked := strings.HasPrefix(resp.Request.URL.Path, adminapi.Prefix+"/responses/")
+	return asked && resp.StatusCode == http.StatusNotFound && resp.Header.Get(responseapi.ReplayedHeader) == ""
 }
 
 // skip makes the next request begin with another address than i.

@@ -11,6 +11,7 @@ import (
 	"signalbox.internal/frontend/api"
 	"signalbox.internal/node/admin/client"
 	adminapi "signalbox.internal/node/api"
+	"signalbox.internal/odb/message"
 )
 
 // problemOf makes a problem of any error; one that is not meant for the user becomes
@@ -35,11 +36,14 @@ func problemOf(err error) *adminapi.Problem {
 	return problem.Refuse(http.StatusInternalServerError, adminapi.CodeInternal, "internal error; see the app's log for details")
 }
 
-// diagnosed adds the cause of err to p. A change that may have been applied gets none, because a page
-// would show only the cause.
+// causeResponseLost is the diagnosis of a change that was sent, but got no response.
+const causeResponseLost = "admin_response_lost"
+
+// diagnosed adds the cause of err to p.
 func diagnosed(p *adminapi.Problem, err error) *adminapi.Problem {
-	if unreachable, ok := errors.AsType[*client.Unreachable](err); !ok || !unreachable.Sent {
-		p.Diagnosis = causeOf(err)
+	p.Diagnosis = causeOf(err)
+	if unreachable, ok := errors.AsType[*client.Unreachable](err); ok && unreachable.Sent {
+		p.Diagnosis = message.NewCause(causeResponseLost)
 	}
 	return p
 }

@@ -73,7 +73,7 @@ func (op *operation) inputType() string {
 	return "{\n" + out.String() + "}"
 }
 
-// encoding returns the argument that names the headers and marks a binary body, or "" if there are neither.
+// encoding returns the argument that names the headers and marks a binary body or a read-only POST, or "" if none applies.
 func (op *operation) encoding() string {
 	var headers, properties []string
 	for _, p := range op.parameters {
@@ -83,6 +83,9 @@ func (op *operation) encoding() string {
 		if p.typ == binaryBody {
 			properties = append(properties, "binary: true")
 		}
+	}
+	if op.effect == "reads" {
+		properties = append(properties, "readOnly: true")
 	}
 	if len(headers) > 0 {
 		properties = append(properties, "headers: ["+strings.Join(headers, ", ")+"]")

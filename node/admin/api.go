@@ -15,6 +15,7 @@ import (
 	"signalbox.internal/node/api/release"
 	"signalbox.internal/node/internal/endpoint"
 	"signalbox.internal/node/wire/keyapi"
+	"signalbox.internal/node/wire/responseapi"
 	"signalbox.internal/node/wire/statusapi"
 	"signalbox.internal/odb"
 )
@@ -27,6 +28,7 @@ type API struct {
 	env          *endpoint.Env
 	counters     *counters
 	auditReaders auditReaders
+	responses    responseStore
 	openapi      func() ([]byte, error)
 }
 
@@ -40,7 +42,7 @@ func New(cfg Config) (*API, error) {
 	if a.counters, err = newCounters(cfg.Registerer); err != nil {
 		return nil, fmt.Errorf("admin: register counters: %w", err)
 	}
-	a.routes = append(slices.Clone(cfg.Routes), endpoint.Handle(statusapi.OpenAPI, a.serveDocument))
+	a.routes = append(slices.Clone(cfg.Routes), endpoint.Handle(statusapi.OpenAPI, a.serveDocument), endpoint.Handle(responseapi.ShowResponse, a.showResponse))
 	a.openapi = sync.OnceValues(func() ([]byte, error) { return document(a.routes) })
 	a.router = chi.NewRouter()
 	a.router.NotFound(a.notFound)

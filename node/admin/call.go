@@ -13,11 +13,13 @@ import (
 	"signalbox.internal/node/internal/ops/access"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/backupapi"
+	"signalbox.internal/node/wire/responseapi"
 	"signalbox.internal/odb"
 )
 
 // serve wraps a route's handler with everything that every route needs.
 func (a *API) serve(rt endpoint.Route) http.HandlerFunc {
+	keyed := acceptsKey(rt)
 	return func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), rt.Timeout)
 		defer cancel()
@@ -26,6 +28,11 @@ func (a *API) serve(rt endpoint.Route) http.HandlerFunc {
 		rc := http.NewResponseController(w)
 		_ = rc.SetWriteDeadline(time.Now().Add(rt.Timeout + time.Minute))
 		defer func() { _ = rc.SetWriteDeadline(time.Time{}) }() // the connection may be used by others next
+		if keyed && r.Header.Get(responseapi.KeyHeader) != "" {
+			recording := &recorder{ResponseWriter: w}
+			c.Writer = recording
+			defer a.storeResponse(c, recording) //nolint:contextcheck // a call carries its request's context
+		}
 		answered := false
 		defer func() {
 			if !answered { // it panics
@@ -56,6 +63,9 @@ func (a *API) answer(c *endpoint.Call) (any, error) {
 	c.Status = c.Route.Status
 	if err := a.admit(c); err != nil {
 		return nil, err
+	}
+	if w, ok := c.Writer.(*recorder); ok {
+		return a.runOnce(c, w)
 	}
 	return c.Run()
 }

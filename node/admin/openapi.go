@@ -41,7 +41,9 @@ func document(routes []endpoint.Route) ([]byte, error) {
 			"title": "Signalbox admin API", "version": strings.TrimPrefix(api.Prefix, "/api/"),
 			"description": "Errors are returned as application/problem+json with a stable code and the correlation ID. " +
 				"Each role includes the ones before it: viewer, support, operator, developer, admin. " +
-				"To record the reason for a change, set the reason field or send it percent-encoded in the X-Change-Reason header.",
+				"To record the reason for a change, set the reason field or send it percent-encoded in the X-Change-Reason header. " +
+				"A write with the header X-Request-Key runs once on a node, and GET /responses/{key} repeats its response for two minutes. " +
+				"With X-Finish-Request: true, it continues after its caller has disconnected.",
 		},
 		"jsonSchemaDialect": "https://json-schema.org/draft/2020-12/schema",
 		"paths":             paths,

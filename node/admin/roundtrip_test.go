@@ -39,6 +39,7 @@ import (
 	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/node/wire/projectapi"
 	"signalbox.internal/node/wire/promotionapi"
+	"signalbox.internal/node/wire/responseapi"
 	"signalbox.internal/node/wire/restartapi"
 	"signalbox.internal/node/wire/revisionapi"
 	"signalbox.internal/node/wire/serviceapi"
@@ -144,6 +145,7 @@ func TestClientCoversTheAPI(t *testing.T) {
 	_, err := c.Call(ctx, placementapi.AcceptODB, wire.None{})
 	problemOf(t, err, http.StatusConflict)
 	must2(c.Fetch(ctx, statusapi.OpenAPI, wire.None{}))(t)
+	problemOf(t, c.Do(ctx, responseapi.ShowResponse, responseapi.Key{Key: "absent-key"}), http.StatusNotFound)
 	must2(c.Backup(ctx, goodPassphrase, io.Discard))(t)
 	must2(c.InspectBackup(ctx, goodPassphrase, strings.NewReader("any")))(t)
 	must2(c.Call(ctx, placementapi.CheckODB, wire.None{}))(t)

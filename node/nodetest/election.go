@@ -12,6 +12,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/node/api"
+	"signalbox.internal/node/wire/responseapi"
 	"signalbox.internal/odb"
 	"signalbox.internal/odb/backoff"
 )
@@ -86,6 +87,7 @@ func peekProblem(res *http.Response) (*api.Problem, error) {
 // rewind returns a copy of a request with an unread body.
 func rewind(req *http.Request) (again *http.Request, err error) {
 	again = req.Clone(req.Context())
+	again.Header.Del(responseapi.KeyHeader) // the node would repeat its stored response
 	if req.GetBody != nil {
 		again.Body, err = req.GetBody()
 	}

@@ -286,7 +286,7 @@ export const acknowledgeAlert = /* @__PURE__ */ operation<{
 /** Propose the source settings and fields of an integration from a sample. Sources and lookups can run queries and send GET requests; nothing is written. */
 export const analyzeSample = /* @__PURE__ */ operation<{
   body: IntegrationAnalyzeRequest
-}, IntegrationAnalysis>('POST', '/integration-editor/analyze')
+}, IntegrationAnalysis>('POST', '/integration-editor/analyze', { readOnly: true })
 
 /** Apply definition files, and optionally packages, atomically as one revision. Every node compiles the packages first. New Python code requires the admin role. */
 export const apply = /* @__PURE__ */ operation<{
@@ -324,7 +324,7 @@ export const backfill = /* @__PURE__ */ operation<{
 /** Download a backup of the whole cluster (the ODB with its history, keys and settings), encrypted with the passphrase using age. The X-Backup trailer confirms that it is complete and describes its contents; X-Backup-Error reports a failure. */
 export const backup = /* @__PURE__ */ rawOperation<{
   body: BackupRequest
-}>('POST', '/backup')
+}>('POST', '/backup', { readOnly: true })
 
 /** Get load balancing status: each node's state, its request metrics and why it receives less than its share, both cluster-wide and as seen by each node. */
 export const balancer = /* @__PURE__ */ operation<Record<string, never>, Balancer>('GET', '/balancer')
@@ -348,12 +348,12 @@ export const beginUpgrade = /* @__PURE__ */ operation<{
 export const browseConnection = /* @__PURE__ */ operation<{
   name: string
   body: BrowseRequest
-}, BrowseResult>('POST', '/connections/{name}/browse')
+}, BrowseResult>('POST', '/connections/{name}/browse', { readOnly: true })
 
 /** Cancel a rehearsal that you started. An admin can cancel any. */
 export const cancelRehearsal = /* @__PURE__ */ operation<{
   id: string
-}, void>('POST', '/rehearsals/{id}/cancel')
+}, void>('POST', '/rehearsals/{id}/cancel', { readOnly: true })
 
 /** Cancel a pending or running job run. It is not retried. */
 export const cancelRun = /* @__PURE__ */ operation<{
@@ -376,7 +376,7 @@ export const checkODB = /* @__PURE__ */ operation<Record<string, never>, CheckRe
 /** Compile and load packages as a deployment would, and report the resulting changes and the location of every error. Changes nothing. Python requires the admin role. */
 export const checkPackages = /* @__PURE__ */ operation<{
   body: CheckRequest
-}, List<CheckedPackage>>('POST', '/services/check')
+}, List<CheckedPackage>>('POST', '/services/check', { readOnly: true })
 
 /** Create the first administrator with the one-time code from this node's console. Available only while no account has a password. No authentication required. */
 export const claim = /* @__PURE__ */ operation<{
@@ -513,12 +513,12 @@ export const deploy = /* @__PURE__ */ operation<{
 /** Propose patterns for the function extract and the comparison matches, from an example in which a part is marked. Nothing is stored. */
 export const derivePattern = /* @__PURE__ */ operation<{
   body: IntegrationPatternRequest
-}, IntegrationPatterns>('POST', '/integration-editor/pattern')
+}, IntegrationPatterns>('POST', '/integration-editor/pattern', { readOnly: true })
 
 /** Get the hosts and expiry of certificates in PEM, in the order of the request. Changes nothing. */
 export const describeCertificates = /* @__PURE__ */ operation<{
   body: CertificateTexts
-}, List<CertificateDescription>>('POST', '/certificates/describe')
+}, List<CertificateDescription>>('POST', '/certificates/describe', { readOnly: true })
 
 /** Get an OpenAPI 3.1 document for the enabled HTTP channels. */
 export const describeChannels = /* @__PURE__ */ rawOperation<{
@@ -533,12 +533,12 @@ export const describeChannels = /* @__PURE__ */ rawOperation<{
 /** Get the fields of an integration's target or lookup, matched with those of the source. Sources and lookups can run queries and send GET requests; nothing is written. */
 export const describeTarget = /* @__PURE__ */ operation<{
   body: IntegrationDescribeRequest
-}, IntegrationDescription>('POST', '/integration-editor/describe')
+}, IntegrationDescription>('POST', '/integration-editor/describe', { readOnly: true })
 
 /** List the ports and operations of a WSDL, and the request fields of one operation. Nothing is stored or downloaded. */
 export const describeWSDL = /* @__PURE__ */ operation<{
   body: DescribeWSDLRequest
-}, WSDLDescription>('POST', '/connections/describe-wsdl')
+}, WSDLDescription>('POST', '/connections/describe-wsdl', { readOnly: true })
 
 /** Compare two revisions. */
 export const diff = /* @__PURE__ */ operation<{
@@ -704,12 +704,12 @@ export const freeStorage = /* @__PURE__ */ operation<Record<string, never>, Stor
 /** Generate a typed TypeScript client from an OpenAPI 3.0, 3.1 or Swagger 2.0 document, or from the WSDL of a connection. Nothing is stored or downloaded. */
 export const generateClient = /* @__PURE__ */ operation<{
   body: GenerateClientRequest
-}, GeneratedClient>('POST', '/services/generate-client')
+}, GeneratedClient>('POST', '/services/generate-client', { readOnly: true })
 
 /** Generate a client certificate and an encrypted key for an OPC UA connection, which need not exist yet. Nothing is saved. */
 export const generateClientCertificate = /* @__PURE__ */ operation<{
   name: string
-}, ClientCertificate>('POST', '/connections/{name}/certificate')
+}, ClientCertificate>('POST', '/connections/{name}/certificate', { readOnly: true })
 
 /** Get the per-member progress of the latest cluster upgrade. */
 export const getClusterUpgrade = /* @__PURE__ */ operation<Record<string, never>, ClusterUpgrade>('GET', '/upgrade/cluster')
@@ -767,12 +767,12 @@ export const inspectBackup = /* @__PURE__ */ operation<{
   /** the passphrase, percent-encoded */
   'X-Passphrase': string
   body: ArrayBuffer | Blob
-}, InspectedBackup>('POST', '/backup/inspect', { binary: true, headers: ['X-Passphrase'] })
+}, InspectedBackup>('POST', '/backup/inspect', { binary: true, readOnly: true, headers: ['X-Passphrase'] })
 
 /** Describe a host that is waiting for setup. The responding node connects to it and verifies it against the link's fingerprint. */
 export const inspectHost = /* @__PURE__ */ operation<{
   body: InspectHost
-}, SetupHost>('POST', '/hosts/inspect')
+}, SetupHost>('POST', '/hosts/inspect', { readOnly: true })
 
 /** List starting models for common integrations. */
 export const integrationGallery = /* @__PURE__ */ operation<{
@@ -1233,7 +1233,7 @@ export const openapi = /* @__PURE__ */ rawOperation<Record<string, never>>('GET'
 /** Convert a Modbus register list from CSV or xlsx. Ambiguities are returned as options to set. Changes nothing. */
 export const parseRegisterList = /* @__PURE__ */ operation<{
   body: RegisterImport
-}, RegisterList>('POST', '/channels/register-list')
+}, RegisterList>('POST', '/channels/register-list', { readOnly: true })
 
 /** Pause an integration's channels and jobs. */
 export const pauseIntegration = /* @__PURE__ */ operation<{
@@ -1266,12 +1266,12 @@ export const ping = /* @__PURE__ */ operation<{
 /** Compare definition files, and optionally packages, with the configuration without changing anything. Each validation error names a document and points into its spec. */
 export const plan = /* @__PURE__ */ operation<{
   body: PlanRequest
-}, Plan>('POST', '/plan')
+}, Plan>('POST', '/plan', { readOnly: true })
 
 /** Compare a project and the configuration with what the same source promoted before. Returns what is copied, what is retained, conflicts, risks and errors. Changes nothing. */
 export const planMerge = /* @__PURE__ */ operation<{
   body: MergeRequest
-}, Merge>('POST', '/merge/plan')
+}, Merge>('POST', '/merge/plan', { readOnly: true })
 
 /** Preview a rescue from the newest reachable replica: the lost nodes and what may be lost with them. Returns a conflict if there is a quorum. */
 export const planRescue = /* @__PURE__ */ operation<Record<string, never>, RescuedODB>('GET', '/odb/rescue')
@@ -1285,17 +1285,17 @@ export const planRestart = /* @__PURE__ */ operation<{
 /** Validate an integration, generate its code and run that with a sample. Sources and lookups can run queries and send GET requests; nothing is written. */
 export const previewIntegration = /* @__PURE__ */ operation<{
   body: IntegrationPreviewRequest
-}, IntegrationPreview>('POST', '/integration-editor/preview')
+}, IntegrationPreview>('POST', '/integration-editor/preview', { readOnly: true })
 
 /** Preview the runs of an unsaved job, or list its validation errors. Changes nothing. */
 export const previewJob = /* @__PURE__ */ operation<{
   body: PreviewJob
-}, JobPreview>('POST', '/schedule/preview')
+}, JobPreview>('POST', '/schedule/preview', { readOnly: true })
 
 /** Read a sample as a channel would, and optionally pass it to undeployed code that cannot use connections. Python requires the admin role. */
 export const previewSample = /* @__PURE__ */ operation<{
   body: SampleRequest
-}, SampleResult>('POST', '/channels/preview')
+}, SampleResult>('POST', '/channels/preview', { readOnly: true })
 
 /** Download a profile of a node's process for go tool pprof. */
 export const profile = /* @__PURE__ */ rawOperation<{
@@ -1339,13 +1339,13 @@ export const putKeyValue = /* @__PURE__ */ operation<{
 /** Convert certificate and key files to the fields of a certificate definition. The key is returned encrypted. Nothing is saved. */
 export const readCertificateFiles = /* @__PURE__ */ operation<{
   body: CertificateUpload
-}, UploadedCertificate>('POST', '/certificates/read')
+}, UploadedCertificate>('POST', '/certificates/read', { readOnly: true })
 
 /** Read up to 200 Modbus registers once, with raw and converted values. A register that cannot be read is a result, not an error. */
 export const readRegisters = /* @__PURE__ */ operation<{
   name: string
   body: RegisterQuery
-}, RegisterValues>('POST', '/connections/{name}/registers')
+}, RegisterValues>('POST', '/connections/{name}/registers', { readOnly: true })
 
 /** Record that an operation did not happen, and resend its messages, which run it again. Returns 409 if it was already decided. */
 export const releaseOnce = /* @__PURE__ */ operation<{
@@ -1643,6 +1643,11 @@ export const showRehearsal = /* @__PURE__ */ operation<{
   id: string
 }, Rehearsal>('GET', '/rehearsals/{id}')
 
+/** Repeat the response to your write with this X-Request-Key. Without X-Replayed, 202 means that it is still running, and 404 that this node does not know its outcome. */
+export const showResponse = /* @__PURE__ */ rawOperation<{
+  key: string
+}>('GET', '/responses/{key}')
+
 /** Get a job run. Its payload and the end of the service's response require messages.read_role, and reading them is audited. */
 export const showRun = /* @__PURE__ */ operation<{
   id: string
@@ -1702,7 +1707,7 @@ export const signalWorkflowRuns = /* @__PURE__ */ operation<{
 export const startConsent = /* @__PURE__ */ operation<{
   name: string
   body: ConsentStart
-}, OIDCFlow>('POST', '/consents/{name}/start')
+}, OIDCFlow>('POST', '/consents/{name}/start', { readOnly: true })
 
 /** Generate a TOTP key and recovery codes for the caller. They are returned only in this response, and have no effect until they are enabled. */
 export const startEnrollment = /* @__PURE__ */ operation<Record<string, never>, Enrollment>('POST', '/me/second-factor/enrollment')
@@ -1715,12 +1720,12 @@ export const startOIDC = /* @__PURE__ */ operation<{
 /** Start to run the retained samples through the current and the proposed code and configuration, without effects. It also requires the role that can read message content. */
 export const startRehearsal = /* @__PURE__ */ operation<{
   body: RehearsalRequest
-}, Rehearsal>('POST', '/rehearsals')
+}, Rehearsal>('POST', '/rehearsals', { readOnly: true })
 
 /** Generate a package whose service passes its input to a table, an API or a file. Nothing is deployed. */
 export const starterCode = /* @__PURE__ */ operation<{
   body: IntegrationCodeRequest
-}, IntegrationCode>('POST', '/services/starter')
+}, IntegrationCode>('POST', '/services/starter', { readOnly: true })
 
 /** Get all definitions as of a revision. */
 export const state = /* @__PURE__ */ operation<{
@@ -1746,7 +1751,7 @@ export const support = /* @__PURE__ */ rawOperation<{
 /** Open and ping an outgoing connection without saving it, from this node or the node of its serial line. The spec is validated as it is for a save. A remote system that fails is a result, not an error. */
 export const testConnection = /* @__PURE__ */ operation<{
   body: TestConnection
-}, ConnectionTest>('POST', '/connections/test')
+}, ConnectionTest>('POST', '/connections/test', { readOnly: true })
 
 /** Send a test notification from this node. A failed delivery is reported in the response, with status 200. */
 export const testNotifier = /* @__PURE__ */ operation<{
@@ -1756,13 +1761,13 @@ export const testNotifier = /* @__PURE__ */ operation<{
 /** Run a package's tests without deploying it. Tests cannot reach services or connections. Changes nothing. Python requires the admin role. */
 export const testPackage = /* @__PURE__ */ operation<{
   body: TestRequest
-}, TestReport>('POST', '/services/test')
+}, TestReport>('POST', '/services/test', { readOnly: true })
 
 /** Test a sign-in with an identity provider, even a disabled one. Returns the claims, groups and role, or the provider's error, and creates no account or token. A device flow returns 409 until the user has confirmed it. */
 export const testSignIn = /* @__PURE__ */ operation<{
   name: string
   body: TestSignIn
-}, SignInReport>('POST', '/identity-providers/{name}/test')
+}, SignInReport>('POST', '/identity-providers/{name}/test', { readOnly: true })
 
 /** Get the cluster topology: nodes, link round-trip time, packet loss and clock skew, reachability, and whether the cluster is partitioned. */
 export const topology = /* @__PURE__ */ operation<Record<string, never>, Topology>('GET', '/topology')
@@ -1819,7 +1824,7 @@ export const verifyConnection = /* @__PURE__ */ operation<{
 /** Count the calls, workflow runs and integration records that a revision affects, and those of active changes that failed or were never verified. Call it right after the revision, then poll with the checkpoint of that response. The cluster records the result. */
 export const verifyRevision = /* @__PURE__ */ operation<{
   body: VerifyRequest
-}, CallVerification>('POST', '/verify')
+}, CallVerification>('POST', '/verify', { readOnly: true })
 
 /** Explain why a job did or did not run at a given time, with supporting facts. */
 export const whyNot = /* @__PURE__ */ operation<{

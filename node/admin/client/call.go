@@ -25,6 +25,9 @@ type request struct {
 	header http.Header
 	body   []byte    // JSON; nil sends none
 	file   io.Reader // bytes, in place of body; they are read once, when a node answers
+
+	isAction bool   // an authenticated operation that can change something
+	key      string // under which the node stores the response; may be empty
 }
 
 func (r request) reader() io.Reader {
@@ -63,25 +66,30 @@ func (c *Client) call(ctx context.Context, req request, into any) error {
 	return nil
 }
 
-// raw sends req and returns the answer as it is; a refusal is a [*Problem].
-func (c *Client) raw(ctx context.Context, req request) (http.Header, []byte, error) {
+// exchange sends req and reads its response, whatever the status.
+func (c *Client) exchange(ctx context.Context, req request) (*http.Response, []byte, error) {
 	resp, err := c.send(ctx, req)
 	if err != nil {
 		return nil, nil, err
 	}
+	body, err := readBody(ctx, req, resp)
+	return resp, body, err
+}
+
+// readBody reads and closes the body of the response to req.
+func readBody(ctx context.Context, req request, resp *http.Response) ([]byte, error) {
 	defer resp.Body.Close()
 	raw, err := io.ReadAll(io.LimitReader(resp.Body, MaxAnswer+1))
 	switch {
 	case err != nil && ctx.Err() != nil:
-		return nil, nil, fmt.Errorf("%s %s: %w", req.method, req.path, context.Cause(ctx))
+		return nil, fmt.Errorf("%s %s: %w", req.method, req.path, context.Cause(ctx))
 	case err != nil:
-		return nil, nil, &Unreachable{URL: resp.Request.URL.Scheme + "://" + resp.Request.URL.Host, Sent: req.method != http.MethodGet, Err: err}
+		node := &url.URL{Scheme: resp.Request.URL.Scheme, Host: resp.Request.URL.Host}
+		return nil, &Unreachable{URL: node.String(), Sent: req.method != http.MethodGet, Err: err, node: node}
 	case len(raw) > MaxAnswer:
-		return nil, nil, fmt.Errorf("read response to %s %s: exceeds %d MiB", req.method, req.path, MaxAnswer>>20)
-	case resp.StatusCode < 200 || resp.StatusCode > 299:
-		return nil, nil, c.rejection(ctx, req, resp, raw)
+		return nil, fmt.Errorf("read response to %s %s: exceeds %d MiB", req.method, req.path, MaxAnswer>>20)
 	}
-	return resp.Header, raw, nil
+	return raw, nil
 }
 
 func encode(body any) ([]byte, error) {
@@ -121,6 +129,8 @@ type Unreachable struct {
 	URL  string
 	Sent bool // the request may have been carried out all the same
 	Err  error
+
+	node *url.URL // to which the request was sent
 }
 
 // Error names the address and the cause.

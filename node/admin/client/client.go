@@ -21,6 +21,7 @@ import (
 
 	"signalbox.internal/node/api"
 	"signalbox.internal/node/api/release"
+	"signalbox.internal/node/wire/responseapi"
 )
 
 // Prefix equals [api.Prefix].
@@ -196,7 +197,7 @@ func (c *Client) send(ctx context.Context, req request) (*http.Response, error) 
 		if ctx.Err() != nil {
 			return nil, fmt.Errorf("%s %s: %w", req.method, req.path, context.Cause(ctx))
 		}
-		failed = &Unreachable{URL: c.names[i], Err: reason(err)}
+		failed = &Unreachable{URL: c.names[i], Err: reason(err), node: c.urls[i]}
 		if req.method != http.MethodGet && sent.Load() {
 			failed.Sent = true
 			break
@@ -222,6 +223,9 @@ func (c *Client) build(ctx context.Context, base *url.URL, req request) (*http.R
 		hr.Header.Set("Content-Type", "application/octet-stream")
 	} else if req.body != nil {
 		hr.Header.Set("Content-Type", "application/json")
+	}
+	if req.key != "" {
+		hr.Header.Set(responseapi.KeyHeader, req.key)
 	}
 	if c.token != "" {
 		hr.Header.Set("Authorization", "Bearer "+c.token)

@@ -70,6 +70,7 @@ func encodeRequest(op wire.Spec, in reflect.Value) (request, error) {
 		return request{}, fmt.Errorf("operation %s: %w", op.ID, err)
 	}
 	req := request{method: op.Method, path: api.Prefix + op.Path, query: url.Values{}, header: http.Header{}}
+	req.isAction = op.Method != http.MethodGet && op.Role != "" && op.Effect != wire.ReadOnly
 	if op.Method == http.MethodPost {
 		req.body = []byte("{}")
 	}

@@ -94,6 +94,7 @@ export const other = service({ name: "other", handle: () => "` + text + `" });`)
 	add("backfill", request{fill: "nightly", body: jobapi.Backfill{From: time.Now().Add(-2 * time.Hour), To: time.Now().Add(-time.Hour), DryRun: true}})
 	reject("stock/api", "pauseTargetQueue resumeTargetQueue")
 	reject("accept", "listTools")
+	reject("absent-key", "showResponse") // only the credential and role that got a response can repeat it
 
 	add("muteAlerts", request{body: alertapi.MuteRequest{For: "1m"}})
 	add("listRenewals", request{})

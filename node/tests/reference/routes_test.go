@@ -28,7 +28,7 @@ func sectionOf(sections []section, key string) string {
 
 // routeSections groups routes by their OpenAPI tag, which is the first segment of the path.
 var routeSections = []section{
-	{"Status", "health status todo problems connections events openapi"},
+	{"Status", "health status todo problems connections events openapi responses"},
 	{"Alerts", "alerts alert-mutes alert-events alert-rules notifiers"},
 	{"Sessions and accounts", "session identity-providers me claim claim-code accounts access-tokens"},
 	{"Definitions", "kinds definitions plan apply export project channels consents mailboxes integrations integration-editor"},
