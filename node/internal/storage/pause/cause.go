@@ -7,12 +7,13 @@ import (
 	"signalbox.internal/node/api/base"
 )
 
-// The stored reasons of a cluster's pause. All releases store only these texts, so they must not change.
+// The stored reasons of a cluster's pause. Releases store only these texts, so each form must remain readable.
 const (
 	SalvageReason = "its damaged ODB lost records that prevent repeated work"
 
 	restorePrefix = "it was restored from the backup of "
-	restoreLayout = "2006-01-02 15:04 UTC"
+	restoreLayout = "2006-01-02 15:04:05 UTC"
+	minutesLayout = "2006-01-02 15:04 UTC" // of releases before 1.1.0
 )
 
 // RestoreReason returns the reason of the pause after restoring a backup that was created at the given time.
@@ -27,6 +28,9 @@ func CauseOf(reason string) *base.Cause {
 	}
 	text, isRestore := strings.CutPrefix(reason, restorePrefix)
 	at, err := time.Parse(restoreLayout, text)
+	if err != nil {
+		at, err = time.Parse(minutesLayout, text)
+	}
 	if !isRestore || err != nil {
 		return nil
 	}
