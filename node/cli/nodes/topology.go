@@ -73,8 +73,12 @@ func topologyTables(o *screen.Screen, t nodeapi.Topology) {
 	if len(mute) > 0 {
 		o.Line("%s", o.Paint(screen.Yellow, screen.Clean("No response from "+strings.Join(mute, ", ")+".")))
 	}
+	if !t.Split && len(mute) > 0 {
+		o.Line("The responding nodes can reach each other.")
+		return
+	}
 	if !t.Split {
-		o.Line("%s", o.Paint(screen.Green, "The cluster is fully connected: all responding nodes can reach each other."))
+		o.Line("%s", o.Paint(screen.Green, "The cluster is fully connected: all nodes can reach each other."))
 		return
 	}
 	if len(t.Missing) > 0 {
