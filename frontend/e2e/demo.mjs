@@ -8,28 +8,7 @@ export default async function demo(kit) {
   const up = await kit.cluster({})
   const id = await kit.add(up, 'Demo')
   await kit.on(id, async () => {
-    await step('the checklist leads to an order, which is sent with its example', async () => {
-      await at('')
-      await page.getByRole('link', { name: 'Send an order' }).waitFor()
-      await look('demo-checklist')
-      await page.getByRole('link', { name: 'Send an order' }).click()
-      await button('Send a message…').click()
-      await button('Send').click()
-      await page.getByText('The channel accepted the request (status 201).').waitFor()
-      await look('demo-send')
-      await page.getByRole('link', { name: 'Show the trace' }).click()
-    })
-    await step('the integration runs with its sample, and shows its rows', async () => {
-      await at('')
-      await page.getByRole('link', { name: 'Load a stock list' }).click()
-      await button('Run with the sample').click()
-      await button('Send').click()
-      await page.getByText('3 read, 3 written').waitFor()
-      await look('demo-sample')
-      await button('Done').click()
-      await page.getByRole('cell', { name: 'Cable, 5 m' }).waitFor()
-      await look('demo-rows')
-    })
+    await checklist(kit)
     await demoRepairs(kit)
     await step('the sample run links to the trace of its file', async () => {
       await at('')
@@ -41,6 +20,13 @@ export default async function demo(kit) {
       await page.locator('.spans').getByRole('link', { name: 'demo.stock.load' }).waitFor()
       await page.locator('.spans > li[data-kind="message"]').nth(1).waitFor() // the records, after the file
       await look('demo-trace')
+    })
+    await step('the checklist retains the order when the node has lost its times, as after a restart', async () => {
+      await page.route('**/channels/last-messages', (route) => route.fulfill({ json: { channels: {} } }))
+      await at('')
+      await page.reload()
+      await page.getByRole('listitem').filter({ hasText: 'Send an order' }).getByRole('img').waitFor()
+      await page.unroute('**/channels/last-messages')
     })
     await step('demo traffic starts from the overview and continues on another page', async () => {
       await at('')
@@ -59,6 +45,32 @@ export default async function demo(kit) {
   await kit.home()
   await kit.app(`clusters/${id}`, { method: 'DELETE' })
   await up.stop()
+}
+
+/** Sends the order and the stock list. It ends on the page of the demo's integration. */
+export async function checklist({ page, step, look, at, button }) {
+  await step('the checklist leads to an order, which is sent with its example', async () => {
+    await at('')
+    await page.getByRole('link', { name: 'Send an order' }).waitFor()
+    await look('demo-checklist')
+    await page.getByRole('link', { name: 'Send an order' }).click()
+    await button('Send a message…').click()
+    await button('Send').click()
+    await page.getByText('The channel accepted the request (status 201).').waitFor()
+    await look('demo-send')
+    await page.getByRole('link', { name: 'Show the trace' }).click()
+  })
+  await step('the integration runs with its sample, and shows its rows', async () => {
+    await at('')
+    await page.getByRole('link', { name: 'Load a stock list' }).click()
+    await button('Run with the sample').click()
+    await button('Send').click()
+    await page.getByText('3 read, 3 written').waitFor()
+    await look('demo-sample')
+    await button('Done').click()
+    await page.getByRole('cell', { name: 'Cable, 5 m' }).waitFor()
+    await look('demo-rows')
+  })
 }
 
 /** Starts on the page of the demo's integration. */

@@ -164,7 +164,7 @@ async function run(kit, up, { page, step, look, at, button, heading, api }) {
     await at('/nodes')
     await page.getByRole('link', { name: 'Rolling restart' }).click()
     await heading('Rolling restart')
-    await page.getByText('The cluster is fully connected').waitFor()
+    await page.getByText('The responding nodes can reach each other').waitFor()
     assert.deepEqual(await page.locator('.steps li').evaluateAll((list) => list.map((one) => one.dataset.step)), [...others, answering])
     await look('restart-plan')
     await button('Restart 3 nodes').click()

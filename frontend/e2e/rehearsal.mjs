@@ -90,6 +90,9 @@ async function promotion({ page, step, look, button, until, desktop, prod, recei
   const sent = [4711.26, 4711.5]
   await step('the review enables samples on the target, and then shows the changed rounding', async () => {
     await review()
+    await verdict('not_rehearsed')
+    assert.equal(await page.locator('.rehearsal > *').count(), 1, 'the verdict takes one line')
+    await page.locator('.rehearsal').getByRole('button', { name: 'Details' }).click()
     await button('Retain samples of orders').click()
     await page.locator('[data-reason=no_samples]').waitFor()
     for (const price of sent) await send(prod, '/orders', price)

@@ -145,10 +145,8 @@ async function outage({ page, step, look, button, home, rig, desktop, test, nort
     for (const text of ['Answer the conflicts of West.', 'No earlier wave runs these changes: Cache debug.']) await page.getByText(text).waitFor()
     await item('cache/debug').getByLabel('Decide next time').check()
     await page.route(`**/clusters/${west.id}/v1/history?*`, (route) => route.abort(), { times: 1 })
-    await page.route(`**/clusters/${west.id}/v1/merge`, async (route) => {
-      await route.fetch()
-      await route.abort()
-    }, { times: 1 })
+    await page.route(`**/clusters/${west.id}/v1/responses/*`, (route) => route.fulfill({ status: 404, json: { code: 'not_found' } }), { times: 1 })
+    await page.route(`**/clusters/${west.id}/v1/merge`, (route) => route.fetch().then(() => route.abort()), { times: 1 })
     await confirm('Promote to 1 cluster', 'West')
     await page.locator('[data-target=West][data-state=interrupted]').getByText(/unknown whether the change was applied/).waitFor()
     await page.unroute(`**/clusters/${test.id}/v1/**`)

@@ -21,11 +21,11 @@ const bench = process.env.SIGNALBOX_TEST_TIER === 'bench'
 const lanes = [{
   theme: 'dark',
   clustered: ['screens', 'navigation', 'labels', 'manual', 'monitoring', 'services', 'npm', 'editor', 'openapi', 'files', 'queues', 'outcomes', 'integrations', 'hl7', 'keys', 'security', 'secondfactor', 'signout', 'clusters'],
-  standalone: ['incident', 'charts', 'guide', 'demo', 'mapper', 'lists', 'documents', 'settings', 'setup', 'recovery', 'local', 'home', 'drift', ...(bench ? ['reviewbench'] : []), 'full'],
+  standalone: ['incident', 'charts', 'guide', 'demo', 'links', 'mapper', 'lists', 'documents', 'settings', 'setup', 'recovery', 'local', 'home', 'drift', ...(bench ? ['reviewbench'] : []), 'full'],
 }, {
   theme: 'light',
   clustered: ['definitions', 'objects', 'variables', 'kinds', 'jobs', 'safety', 'configuration', 'system', 'backups'],
-  standalone: ['flow', 'nodeui', 'sso', 'upgrade', 'nodes', 'forms', 'soap', 'mcp', 'devices', 'blocks', 'workflows', 'todo', 'promotion', 'rollouts', 'rehearsal', 'released', 'away'],
+  standalone: ['flow', 'nodeui', 'sso', 'upgrade', 'nodes', 'forms', 'soap', 'mcp', 'devices', 'blocks', 'workflows', 'todo', 'actions', 'promotion', 'rollouts', 'rehearsal', 'released', 'away'],
 }]
 /** build/tiers/integration.go runs each group as a suite, and lists their names. */
 const groups = new Map(lanes.flatMap((one) => [[`${one.theme}-clustered`, one.clustered], [`${one.theme}-standalone`, one.standalone]]))

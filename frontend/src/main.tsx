@@ -8,16 +8,19 @@ import { MutationCache, QueryCache, QueryClient, QueryClientProvider } from '@ta
 import { lazy } from 'react'
 import { createRoot } from 'react-dom/client'
 import * as z from 'zod/mini'
+import { onUnknownOutcome } from './api/action'
 import { ApiError } from './api/http'
 import { App } from './frame/App'
 import { removeUnsafeDrafts } from './screens/definitions/draft'
 import { CreationDialog } from './shared/form/creation'
+import { ignoreRepeatedClicks } from './shared/ui/doubleClick'
 import { theme } from './theme/theme'
 
 // Checks without generated code: the content security policy allows no eval.
 z.config({ jitless: true })
 
 removeUnsafeDrafts()
+ignoreRepeatedClicks()
 
 // Nobody is signed in any more: the list says so and why, and the sign-in shows.
 const signedOut = (error: unknown) => {
@@ -38,6 +41,9 @@ const queries: QueryClient = new QueryClient({
     mutations: { networkMode: 'always' },
   },
 })
+
+// The change may have been applied, so the screen must show the current state.
+onUnknownOutcome(() => void queries.invalidateQueries({ queryKey: ['c'] }))
 
 const NewDialog = lazy(() => import('./screens/definitions/NewDialog'))
 

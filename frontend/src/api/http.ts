@@ -5,7 +5,8 @@ import { isObject } from './pointer'
 import type { Problem } from './types'
 
 export class ApiError extends Error {
-  constructor(readonly problem: Problem) {
+  /** `fromGateway`: a proxy has responded because the server did not. */
+  constructor(readonly problem: Problem, readonly fromGateway = false) {
     super(problem.detail ?? problem.title)
     this.name = 'ApiError'
   }
@@ -30,8 +31,13 @@ export interface Answer {
 }
 
 /** Calls a path below /api. What is no answer of ours becomes an ApiError as well. */
-export async function call<T>(path: string, { as, ...how }: Call = {}): Promise<T> {
-  const answer = await send(path, how)
+export async function call<T>(path: string, how: Call = {}): Promise<T> {
+  return read<T>(await exchange(path, how), how)
+}
+
+/** Returns the content of a successful response, and throws the problem of any other. */
+export async function read<T>(answer: Response, { as, ...how }: Call): Promise<T> {
+  if (!answer.ok) throw await rejection(answer, how.signal)
   if (as === 'blob') return (await whole(answer.blob(), how.signal)) as T
   const text = await whole(answer.text(), how.signal)
   const json = parse(text)
@@ -54,7 +60,14 @@ async function whole<T>(body: Promise<T>, signal: AbortSignal | undefined): Prom
 }
 
 /** The same with the good answer as it comes, not read yet. */
-export async function send(path: string, { method = 'GET', body, raw, headers, signal }: Omit<Call, 'as'> = {}): Promise<Response> {
+export async function send(path: string, how: Omit<Call, 'as'> = {}): Promise<Response> {
+  const answer = await exchange(path, how)
+  if (answer.ok) return answer
+  throw await rejection(answer, how.signal)
+}
+
+/** Returns the response, whatever its status. */
+export async function exchange(path: string, { method = 'GET', body, raw, headers, signal }: Omit<Call, 'as'>): Promise<Response> {
   const init: RequestInit = { method, headers: { Accept: 'application/json', ...headers } }
   if (signal) init.signal = signal
   if (body !== undefined) {
@@ -65,15 +78,18 @@ export async function send(path: string, { method = 'GET', body, raw, headers, s
     init.body = raw
     init.headers = { ...init.headers, 'Content-Type': 'application/octet-stream' }
   }
-  let answer: Response
   try {
-    answer = await fetch('/api/' + path, init)
+    return await fetch('/api/' + path, init)
   } catch (cause) {
     if (signal?.aborted) throw cause
     throw new ApiError(problem(0, 'unreachable', t('error.unreachable')))
   }
-  if (answer.ok) return answer
-  throw new ApiError(readProblem(answer, parse(await whole(answer.text(), signal))))
+}
+
+async function rejection(answer: Response, signal: AbortSignal | undefined): Promise<ApiError> {
+  const json = parse(await whole(answer.text(), signal))
+  const isOurs = isObject(json) && typeof json.code === 'string'
+  return new ApiError(readProblem(answer, json), !isOurs && answer.status >= 502)
 }
 
 function parse(text: string): unknown {

@@ -31,7 +31,7 @@ it('sends header parameters, the JSON body and the options', async () => {
   const { signal } = new AbortController()
   const input = { kind: 'job', name: 'a', 'If-Match': '"3"', 'If-None-Match': '', body: { spec: {} } }
   expect(await api.putDefinition('c', input, { signal, headers: { 'X-Confirm': 'c' } })).toEqual({ revision: 7 })
-  const headers = { Accept: 'application/json', 'Content-Type': 'application/json', 'If-Match': '"3"', 'X-Confirm': 'c' }
+  const headers = { Accept: 'application/json', 'Content-Type': 'application/json', 'If-Match': '"3"', 'X-Confirm': 'c', 'X-Request-Key': expect.any(String), 'X-Finish-Request': 'true' }
   expect(sent).toEqual([{ url: '/api/clusters/c/v1/definitions/job/a', init: { method: 'PUT', body: '{"spec":{}}', headers, signal } }])
 })
 

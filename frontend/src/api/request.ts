@@ -1,5 +1,7 @@
 // Builds and sends the requests of the generated functions in operations.ts.
+import { act } from './action'
 import { type Answer, type Call, call } from './http'
+import { isObject } from './pointer'
 
 type Method = NonNullable<Call['method']>
 type Value = string | number | boolean | undefined
@@ -46,6 +48,8 @@ interface Encoding {
   headers?: readonly string[]
   /** The body is sent as it is, instead of as JSON. */
   binary?: boolean
+  /** A POST that changes nothing. */
+  readOnly?: boolean
 }
 
 /** A parameter that is undefined or '' is omitted. A list in the query repeats its parameter. */
@@ -67,11 +71,18 @@ function build(method: Method, template: string, encoding: Encoding, cluster: st
   return encoding.binary ? { method, path, headers, raw: body as Call['raw'] } : { method, path, headers, body }
 }
 
+/** Whether a request can change something. An upload is excluded, because a node stores no response for it. */
+function isAction(method: Method, { binary, readOnly }: Encoding, body: unknown): boolean {
+  const isDryRun = isObject(body) && body.dry_run === true
+  return method !== 'GET' && !binary && !readOnly && !isDryRun
+}
+
 function create(method: Method, template: string, encoding: Encoding = {}): Buildable<object> {
   const request = (cluster: string, input: object = {}): AdminRequest => build(method, template, encoding, cluster, input)
   const send = (cluster: string, input?: object, { as, signal, headers }: Options & { as?: keyof Formats } = {}): Promise<unknown> => {
     const { path, ...built } = request(cluster, input)
-    return call(path, { ...built, headers: { ...built.headers, ...headers }, signal, as: as === 'json' ? undefined : as })
+    const how: Call = { ...built, headers: { ...built.headers, ...headers }, signal, as: as === 'json' ? undefined : as }
+    return isAction(method, encoding, built.body) ? act(cluster, path, how) : call(path, how)
   }
   return Object.assign(send, { request })
 }

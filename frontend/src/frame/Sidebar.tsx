@@ -28,7 +28,7 @@ export function Sidebar({ groups, named, complete, ...links }: Props): ReactNode
     <nav className="nav" aria-label={t('shell.nav')} data-complete={complete || undefined}>
       {show(false)}
       {named && <div className="nav-cluster" title={named.name}><ClusterTile cluster={named} /><span className="cut">{named.name}</span></div>}
-      {named && !named.signed_in_as && <a href={href(['c', named.id])}><LogIn size={16} aria-hidden />{t('shell.signInFirst')}</a>}
+      {named && !named.signed_in_as && <a href={href(['c', named.id])} title={t('shell.signInFirst')}><LogIn size={16} aria-hidden /><span className="grow">{t('shell.signInFirst')}</span></a>}
       {show(true)}
     </nav>
   )
@@ -44,7 +44,7 @@ function GroupLinks({ group, clusters, current, findings }: Links & { group: Gro
           const { title, icon: Icon, Count, entries } = section
           return (
             <li key={entries[0].id}>
-              <a href={entries[0].to} aria-current={section === current ? 'page' : undefined}>
+              <a href={entries[0].to} title={title} aria-current={section === current ? 'page' : undefined}>
                 <Icon size={16} aria-hidden /><span className="grow">{title}</span>
                 {Count ? <Count clusters={clusters} /> : <Problems findings={entries.flatMap((entry) => findings.get(entry.id) ?? [])} />}
               </a>

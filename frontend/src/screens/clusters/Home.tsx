@@ -7,6 +7,7 @@ import { saveFile } from '../../api/files'
 import { todoQuery } from '../../api/todo'
 import type { Cluster, FiguresRange, TodoList } from '../../api/types'
 import { DataTable } from '../../shared/list/DataTable'
+import { RestoredNodes } from '../../shared/nodes/RestoredNodes'
 import { href, replace } from '../../shared/router/router'
 import { notify, notifyFailure } from '../../shared/ui/notice'
 import { PageHeader } from '../../shared/ui/PageHeader'
@@ -66,6 +67,7 @@ export function Home({ clusters, tab }: { clusters: Cluster[]; tab: string | und
         {clusters.length > 1 && <Button variant="default" component="a" href={href(['compare'])}>{t('drift.title')}</Button>}
         {clusters.length > 0 && <>{setUp}{add}</>}
       </PageHeader>
+      <RestoredNodes clusters={clusters} />
       {local.panel}
       {clusters.length > 0 && <Tabs label={t('home.title')} now={showsAlerts ? 'alerts' : 'clusters'} tabs={[['clusters', t('home.title')], ['alerts', t('home.alertsN', { n: alerts.length })]]} onTab={(next) => replace(href([], { tab: next === 'alerts' ? next : undefined }))} />}
       {showsAlerts ? <HomeAlerts rows={alerts} /> : (

@@ -6,7 +6,6 @@ import { GitCompareArrows } from 'lucide-react'
 import { type ReactNode, useMemo, useState } from 'react'
 import * as api from '../../api/operations'
 import { useFixed, useKinds } from '../../api/queries'
-import { isReadable } from '../../api/reachability'
 import { may } from '../../api/role'
 import type { Cluster, IntegrationSummary, Kind, State } from '../../api/types'
 import { DiffTable } from '../../shared/changes/Diff'
@@ -24,6 +23,7 @@ import { Blank, Loading, Shown } from '../../shared/ui/states'
 import { Ago } from '../../shared/ui/time'
 import { number, t } from '../../text'
 import { compareStates, type Is, type Row, withIntegrations } from './compare'
+import { proposedPair } from './direction'
 import { outcomeOf, type Outcomes, selectionOf, useOutcomes } from './outcome'
 
 interface Side {
@@ -35,9 +35,9 @@ export default function CompareClusters({ clusters, route }: { clusters: Cluster
   const query = route.query
   const side = (id: string | undefined, at: string | undefined): Side => ({ cluster: clusters.find((one) => one.id === id), revision: at && /^\d+$/.test(at) ? Number(at) : undefined })
   const fixed = useFixed()
-  const first = clusters.find(isReadable)
-  const a = side(query.a ?? first?.id, query.at)
-  const b = side(query.b ?? clusters.find((one) => one.id !== a.cluster?.id && isReadable(one))?.id, query.bt)
+  const [source, target] = proposedPair(clusters, query.a, query.b)
+  const a = side(source, query.at)
+  const b = side(target, query.bt)
   const show = (change: Record<string, string | undefined>) =>
     replace(href(['compare'], { a: a.cluster?.id, at: query.at, b: b.cluster?.id, bt: query.bt, only: query.only, ...change }))
   return (

@@ -41,7 +41,7 @@ export default function AtRevision({ cluster, revision }: { cluster: Cluster; re
         ]}
       >
         {revision > 1 && <Button component="a" variant="default" href={href(['c', cluster.id, 'history', String(revision - 1)])}>{t('state.before')}</Button>}
-        <Button component="a" variant="default" href={href(['c', cluster.id, 'history', String(revision + 1)])}>{t('state.after')}</Button>
+        {revision !== cluster.status?.status.revision && <Button component="a" variant="default" href={href(['c', cluster.id, 'history', String(revision + 1)])}>{t('state.after')}</Button>}
         <Button variant="default" onClick={() => setOwn(true)}>{t('state.own')}</Button>
       </PageHeader>
       <Shown of={state}>

@@ -83,9 +83,16 @@ function Whole({ topology }: { topology: Topology }) {
   const verdict = verdictOf(topology)
   if (verdict === 'alone') return null
   if (verdict !== 'split') {
+    const responding = topology.parts.flat()
+    const absent = topology.nodes.map(({ name }) => name).filter((name) => !responding.includes(name))
+    const badge = ({
+      asking: { tone: 'waiting', label: t('nodes.asking') },
+      whole: { tone: 'ok', label: t('nodes.whole', { n: responding.length }) },
+      incomplete: { tone: 'warning', label: t('nodes.incomplete', { n: responding.length, all: topology.nodes.length, names: absent.join(', ') }) },
+    } as const)[verdict]
     return (
       <p className="small" role="status" style={{ margin: '0 0 var(--sb-2)' }}>
-        <StatusBadge tone={verdict === 'whole' ? 'ok' : 'waiting'} label={verdict === 'whole' ? t('nodes.whole', { n: topology.parts[0]?.length ?? 0 }) : t('nodes.asking')} wrap />
+        <StatusBadge {...badge} wrap />
       </p>
     )
   }

@@ -90,9 +90,10 @@ export function partsOf({ nodes, parts, missing }: Pick<Topology, 'nodes' | 'par
 }
 
 /** What can be said of the cluster: nothing before its nodes told whom they hear, which what was last known of them lacks. */
-export function verdictOf(topology: Pick<Topology, 'nodes' | 'parts' | 'missing' | 'split'>): 'asking' | 'alone' | 'whole' | 'split' {
+export function verdictOf(topology: Pick<Topology, 'nodes' | 'parts' | 'missing' | 'split'>): 'asking' | 'alone' | 'whole' | 'incomplete' | 'split' {
   if (topology.parts.length === 0) return 'asking'
   if (topology.split && (topology.parts.length > 1 || partsOf(topology).some((part) => part.missing))) return 'split'
+  if (topology.nodes.length > topology.parts.flat().length) return 'incomplete'
   return topology.nodes.length < 2 ? 'alone' : 'whole'
 }
 

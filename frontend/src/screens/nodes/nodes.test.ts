@@ -126,6 +126,7 @@ it('calls a cluster whole only once its nodes told whom they hear', () => {
   const nodes = names(3).map((name) => node(name))
   expect(verdictOf(topology(nodes, { parts: [] }))).toBe('asking')
   expect(verdictOf(topology(nodes))).toBe('whole')
+  expect(verdictOf(topology(nodes, { parts: [['box-1', 'box-2']] }))).toBe('incomplete')
   expect(verdictOf(topology(nodes.slice(0, 1)))).toBe('alone')
   expect(verdictOf(topology(nodes, { split: true, parts: [['box-1'], ['box-2', 'box-3']] }))).toBe('split')
   expect(verdictOf(topology(nodes, { split: true, parts: [['box-1', 'box-2']], missing: ['box-3'] }))).toBe('split')

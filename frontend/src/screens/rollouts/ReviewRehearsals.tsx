@@ -75,13 +75,14 @@ function ClusterRehearsal({ entry, collapsible, clusters, plans, stops, onChange
   const finished = phase === 'finished' ? result : undefined
   const differs = finished !== undefined && hasDifferences(finished)
   const partial = finished !== undefined && isPartial(finished)
+  const nothingToDecide = finished?.verdict === 'not_rehearsed' && !partial
   const confirmed = checked === finished ? checked : undefined
   useEffect(
     () => onChange(id, { withoutReads, confirmed, running: phase === 'running', open: differs && !confirmed, partial: partial && !confirmed }),
     [onChange, id, withoutReads, confirmed, differs, partial, phase],
   )
   return (
-    <RehearsalBox cluster={cluster} of={rehearsing} title={entry.name} collapsible={collapsible} waiting={t(entry.busy ? 'review.planning' : 'rehearsal.review.blocked')} onRestart={() => plans.answer([id], (now) => now)}>
+    <RehearsalBox cluster={cluster} of={rehearsing} title={entry.name} collapsible={collapsible || nothingToDecide} waiting={t(entry.busy ? 'review.planning' : 'rehearsal.review.blocked')} onRestart={() => plans.answer([id], (now) => now)}>
       {(differs || partial) && stops && (
         <Checkbox
           label={t(differs ? 'rehearsal.review.confirm' : 'rehearsal.review.acceptPartial')} description={differs && t('rehearsal.review.confirm.help')}

@@ -6,6 +6,7 @@ import type { Cluster } from '../../api/types'
 import { SingleHost } from '../../shared/nodes/SingleHost'
 import { bytes, t } from '../../text'
 import { type FieldsProps, Setting } from './HostFields'
+import { nameError } from './names'
 
 export function InitFields(props: FieldsProps) {
   const { plan, change } = props
@@ -35,14 +36,14 @@ export function JoinFields({ clusters, forwarded, ...props }: FieldsProps & { cl
       {!cluster && <PasswordInput label={t('setup.token')} description={t('setup.token.help')} autoComplete="off" value={plan.token} onChange={(event) => change({ token: event.currentTarget.value })} />}
       {plan.action === 'replace' && (cluster
         ? <FailedNode {...props} cluster={cluster} />
-        : <TextInput label={t('setup.failed')} description={t('setup.failed.help')} value={plan.replaces} onChange={(event) => change({ replaces: event.currentTarget.value })} />)}
+        : <TextInput label={t('setup.failed')} description={t('setup.failed.help')} value={plan.replaces} error={nameError(plan.replaces)} onChange={(event) => change({ replaces: event.currentTarget.value })} />)}
     </>
   )
 }
 
 function FailedNode({ plan, change, cluster }: FieldsProps & { cluster: Cluster }) {
   const failed = useNodes(cluster.id).data?.filter((node) => node.state !== 'up').map((node) => node.name) ?? []
-  return <Autocomplete label={t('setup.failed')} description={t('setup.failed.help')} data={failed} value={plan.replaces} onChange={(replaces) => change({ replaces })} />
+  return <Autocomplete label={t('setup.failed')} description={t('setup.failed.help')} data={failed} value={plan.replaces} error={nameError(plan.replaces)} onChange={(replaces) => change({ replaces })} />
 }
 
 /** Uses the page's own file input, which can read a backup of any size in slices. `rejected` refers to the passphrase. */

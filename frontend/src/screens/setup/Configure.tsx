@@ -1,9 +1,10 @@
 // The second step: what the host becomes. It stays mounted during the setup, so a failure loses no input.
 import { Button, Loader, Progress, Radio } from '@mantine/core'
-import { useState } from 'react'
+import { type ReactNode, useState } from 'react'
 import { problemOf } from '../../api/http'
 import { may } from '../../api/role'
 import type { Cluster, SetupHost } from '../../api/types'
+import { href } from '../../shared/router/router'
 import { CopyCommand, ShellLine } from '../../shared/ui/CopyCommand'
 import { Failed } from '../../shared/ui/states'
 import { TypedName, useTypedName } from '../../shared/ui/TypedName'
@@ -11,7 +12,7 @@ import { bytes, t } from '../../text'
 import { InitFields, JoinFields, RestoreFields } from './ActionFields'
 import { HostFields } from './HostFields'
 import { withSettingLabels } from './labels'
-import { actions, commandOf, isComplete, joins, needsRoot, type Plan, settingsOf } from './plan'
+import { actions, commandOf, joins, missingSteps, needsRoot, type Plan, proposedCluster, settingsOf } from './plan'
 import { useHostProgress, useSetUp } from './queries'
 import { Result } from './Result'
 import { UsedPorts, usedPortsIn } from './UsedPorts'
@@ -30,16 +31,19 @@ interface Props {
 /** Scrolls an element into view when it appears; the form can be submitted with its end off-screen. */
 const reveal = (element: HTMLElement | null): void => element?.scrollIntoView({ block: 'nearest' })
 
+const missingID = 'setup-missing'
+
 export function Configure({ link, host, clusters, via, preset, onBack, onAnother }: Props) {
   const joinable = clusters.filter((one) => may(one, 'admin'))
-  const [plan, setPlan] = useState<Plan>(via ? { ...preset, action: joins(preset) ? preset.action : 'join', cluster: via.id } : { ...preset, cluster: joinable.find((one) => one.id === preset.cluster)?.id ?? '' })
+  const [plan, setPlan] = useState<Plan>(via ? { ...preset, action: joins(preset) ? preset.action : 'join', cluster: via.id } : { ...preset, cluster: proposedCluster(joinable, preset.cluster) })
   const { setUp, uploaded } = useSetUp(link, host, joinable, via)
   const typed = useTypedName(plan.action === 'replace' ? joinable.find((one) => one.id === plan.cluster) : undefined)
   if (setUp.data) return <Result done={setUp.data} restored={plan.action === 'restore'} clusters={clusters} onAnother={onAnother} />
   const fields = { plan, host, change: (change: Partial<Plan>) => setPlan({ ...plan, ...change }) }
   const wrongPassphrase = setUp.isError && problemOf(setUp.error).errors?.[0]?.pointer === '/setup/passphrase'
   const error = setUp.isError ? problemOf(setUp.error).detail ?? '' : ''
-  const ready = isComplete(plan, host) && typed.right
+  const missing = missingSteps(plan, host)
+  const ready = missing.length === 0 && typed.right
   return (
     <form className="form" onSubmit={(event) => { event.preventDefault(); if (ready && !setUp.isPending) setUp.mutate(plan) }}>
       <div className="box" style={{ margin: 0 }}><strong>{host.name}</strong> <span className="quiet">{host.platform} · Signalbox {host.version}</span></div>
@@ -49,6 +53,7 @@ export function Configure({ link, host, clusters, via, preset, onBack, onAnother
         </Radio.Group>
         {plan.action === 'init' && <InitFields {...fields} />}
         {joins(plan) && <JoinFields {...fields} clusters={joinable} forwarded={!!via} />}
+        {joins(plan) && !via && <SignInToJoin clusters={clusters} link={link} action={plan.action} />}
         {plan.action === 'restore' && <RestoreFields {...fields} rejected={wrongPassphrase && setUp.variables.passphrase === plan.passphrase && setUp.variables.file === plan.file} />}
         <HostFields {...fields} error={error} />
         <TypedName of={typed} />
@@ -56,13 +61,21 @@ export function Configure({ link, host, clusters, via, preset, onBack, onAnother
       {host.root_command && needsRoot(settingsOf(plan, host)) && <div className="box warn" style={{ margin: 0 }}><p>{t('setup.root.later')}</p><ShellLine line={host.root_command} /></div>}
       {setUp.isError && !wrongPassphrase && <div ref={reveal}>{usedPortsIn(error).length > 0 ? <UsedPorts {...fields} error={error} /> : <Failed error={setUp.error} reword={withSettingLabels} />}</div>}
       {setUp.isPending && <Running link={link} forwarded={!!via} plan={plan} uploaded={uploaded} />}
+      {missing.length > 0 && <div id={missingID} className="quiet">{missing.map((step) => t(step)).join(' ')}</div>}
       <div className="row">
-        <Button type="submit" loading={setUp.isPending} disabled={!ready}>{t(`setup.go.${plan.action}`)}</Button>
+        <Button type="submit" loading={setUp.isPending} disabled={!ready} aria-describedby={missing.length > 0 ? missingID : undefined}>{t(`setup.go.${plan.action}`)}</Button>
         <Button variant="default" disabled={setUp.isPending} onClick={onBack}>{t('found.back')}</Button>
         <CopyCommand {...(via && { cluster: via })} words={commandOf(plan, host, !!via)} />
       </div>
     </form>
   )
+}
+
+/** Offers the saved clusters that need a sign-in first. The wizard then continues with this host. */
+function SignInToJoin({ clusters, link, action }: { clusters: Cluster[]; link: string; action: Plan['action'] }): ReactNode {
+  return clusters.filter((one) => one.state === 'up' && !one.signed_in_as && !one.read_only).map(({ id, name }) => (
+    <a key={id} href={href(['setup'], { link, action, cluster: id })}>{t('setup.signInToJoin', { name })}</a>
+  ))
 }
 
 function Running({ link, forwarded, plan, uploaded }: { link: string; forwarded: boolean; plan: Plan; uploaded: number | undefined }) {

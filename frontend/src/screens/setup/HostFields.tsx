@@ -3,6 +3,7 @@ import { PasswordInput, Select, Switch, TextInput } from '@mantine/core'
 import type { SetupHost } from '../../api/types'
 import { t } from '../../text'
 import { namesSetting } from './labels'
+import { nameError } from './names'
 import { joins, odbKinds, type Plan } from './plan'
 
 export interface FieldsProps {
@@ -22,9 +23,10 @@ export function Setting({ name, label, help, ...props }: FieldsProps & { name: s
   const current = props.host.settings[name]
   const fixed = props.host.fixed.includes(name)
   if (current === undefined) return null
+  const isName = name === 'name' || name === 'cluster'
   return (
     <TextInput
-      label={label} description={fixed ? t('setup.fixed') : help} placeholder={current} disabled={fixed} spellCheck={false}
+      label={label} description={fixed ? t('setup.fixed') : help} placeholder={current} disabled={fixed} spellCheck={false} error={isName && nameError(props.plan.settings[name])}
       value={fixed ? current : props.plan.settings[name] ?? ''} onChange={(event) => setter(props, name)(event.currentTarget.value)}
     />
   )

@@ -4,6 +4,7 @@ import { useState } from 'react'
 import { useFixed } from '../../api/queries'
 import { may } from '../../api/role'
 import type { Cluster, SetupHost } from '../../api/types'
+import { RestoredNodes } from '../../shared/nodes/RestoredNodes'
 import { PageHeader } from '../../shared/ui/PageHeader'
 import { t } from '../../text'
 import { ChooseHost } from './ChooseHost'
@@ -30,6 +31,7 @@ export default function Setup({ clusters, query }: { clusters: Cluster[]; query:
   return (
     <div className="page" style={{ maxWidth: 720, margin: '0 auto', width: '100%' }}>
       <PageHeader title={t('setup.title')} />
+      {!chosen && <RestoredNodes clusters={clusters} />}
       {!chosen && !isNodeConsole && forwarders.length > 0 && preset.action !== 'restore' && (
         <Select
           mb="md" label={t('setup.via')} description={t('setup.via.help')} allowDeselect={false} value={viaId} onChange={(value) => setViaId(value ?? direct)}

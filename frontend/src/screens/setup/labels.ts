@@ -2,7 +2,7 @@
 import { type Key, t } from '../../text'
 
 const fields = new Map<string, Key>([
-  ['advertise', 'setup.advertise'], ['control', 'setup.control'], ['floating_address', 'setup.floating'], ['name', 'setup.name'], ['network', 'setup.network'],
+  ['--cluster', 'setup.cluster'], ['--node', 'setup.name'], ['advertise', 'setup.advertise'], ['control', 'setup.control'], ['floating_address', 'setup.floating'], ['name', 'setup.name'], ['network', 'setup.network'],
   ['odb', 'setup.odb'], ['python', 'setup.python'], ['traffic', 'setup.traffic'], ['upgrade_keys', 'setup.upgradeKeys'],
 ])
 
@@ -16,6 +16,6 @@ export const namesSetting = (text: string, settings: readonly string[]): boolean
 
 export const withSettingLabels = (text: string): string =>
   text.replace(key, (word) => {
-    const label = fields.get(settingOf(word))
+    const label = fields.get(word) ?? fields.get(settingOf(word))
     return label ? `“${t(label)}”` : word
   })

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest'
-import type { SetupHost } from '../../api/types'
-import { commandOf, emptyPlan, isComplete, needsRoot, type Plan, requestOf } from './plan'
+import type { Cluster, SetupHost } from '../../api/types'
+import { commandOf, emptyPlan, missingSteps, needsRoot, type Plan, proposedCluster, requestOf } from './plan'
+
+const isComplete = (plan: Plan, on: SetupHost): boolean => missingSteps(plan, on).length === 0
 
 const host: SetupHost = { name: 'h', version: '1', platform: 'linux/amd64', settings: {}, fixed: ['control'], backup_bytes: 0 }
 const filled: Plan = {
@@ -42,4 +44,15 @@ it('restores a test copy unless the host replaces the cluster', () => {
   expect(requestOf(plan, host, '')).not.toHaveProperty('replace_cluster')
   expect(requestOf({ ...plan, replaceCluster: true }, host, '')).toMatchObject({ replace_cluster: true })
   expect(commandOf({ ...plan, replaceCluster: true }, host)).toContain('--replace-cluster')
+})
+
+it('says what a restore lacks, and which name is invalid', () => {
+  expect(missingSteps({ ...emptyPlan, action: 'restore' }, host)).toEqual(['setup.missing.file', 'setup.missing.passphrase', 'setup.missing.tunnels'])
+  expect(missingSteps({ ...filled, settings: { cluster: 'Köln', name: 'Node 1' } }, host)).toEqual(['setup.missing.cluster', 'setup.missing.name'])
+  expect(missingSteps({ ...filled, action: 'join', cluster: 'a', settings: { cluster: 'Köln' } }, host)).toEqual([])
+})
+
+it('proposes a saved cluster that the host can reach', () => {
+  const saved = [['local', 'https://127.0.0.1:8183', 'up'], ['old', 'https://a:8183', 'down'], ['site', 'https://b:8183', 'up']].map(([id, url, state]) => ({ id, urls: [url], state }) as Cluster)
+  expect([proposedCluster(saved, ''), proposedCluster(saved, 'old'), proposedCluster([], '')]).toEqual(['site', 'old', ''])
 })

@@ -1,6 +1,8 @@
 // What the user chose in the wizard, and the request and command that follow from it.
-import type { Setup, SetupHost } from '../../api/types'
+import type { Cluster, Setup, SetupHost } from '../../api/types'
 import type { Words } from '../../shared/router/actions'
+import type { Key } from '../../text'
+import { nameError } from './names'
 
 export const actions = ['init', 'join', 'replace', 'restore'] as const
 export type Action = (typeof actions)[number]
@@ -61,11 +63,34 @@ export function requestOf(plan: Plan, host: SetupHost, token: string): Setup {
   return { action: 'join', settings, token, replace: plan.action === 'replace' }
 }
 
-export function isComplete(plan: Plan, host: SetupHost): boolean {
-  if (joins(plan)) return (plan.cluster !== '' || plan.token.trim() !== '') && (plan.action === 'join' || plan.replaces.trim() !== '')
-  if (plan.odb === 'server' && plan.dsn.trim() === '' && !host.fixed.includes('odb')) return false
-  if (plan.action === 'init') return plan.password.length >= minPassword && plan.password === plan.repeated
-  return plan.file !== undefined && plan.passphrase !== '' && (plan.paused ? plan.tunnels !== '' : plan.oldNodesStopped)
+/** What the user must still do before the setup can start, in the order of the form. */
+export function missingSteps(plan: Plan, host: SetupHost): Key[] {
+  const { name, cluster } = settingsOf(plan, host)
+  const creates = plan.action === 'init'
+  const restores = plan.action === 'restore'
+  const needsDSN = !joins(plan) && plan.odb === 'server' && !host.fixed.includes('odb')
+  const steps: [boolean, Key][] = [
+    [nameError(cluster) !== undefined, 'setup.missing.cluster'],
+    [creates && plan.password.length < minPassword, 'setup.missing.password'],
+    [creates && plan.password.length >= minPassword && plan.password !== plan.repeated, 'setup.missing.repeated'],
+    [joins(plan) && plan.cluster === '' && plan.token.trim() === '', 'setup.missing.token'],
+    [plan.action === 'replace' && plan.replaces.trim() === '', 'setup.missing.failed'],
+    [restores && plan.file === undefined, 'setup.missing.file'],
+    [restores && plan.passphrase === '', 'setup.missing.passphrase'],
+    [restores && plan.paused && plan.tunnels === '', 'setup.missing.tunnels'],
+    [restores && !plan.paused && !plan.oldNodesStopped, 'setup.missing.stopped'],
+    [nameError(name) !== undefined, 'setup.missing.name'],
+    [needsDSN && plan.dsn.trim() === '', 'setup.missing.dsn'],
+  ]
+  return steps.filter(([isMissing]) => isMissing).map(([, step]) => step)
+}
+
+const isOnThisComputer = ({ urls }: Cluster): boolean => urls.every((url) => /^https:\/\/(127\.|localhost[:/]|\[::1\])/.test(url))
+
+/** The ID of the cluster to propose for a join: the requested one, or else the one that a host can most likely reach. */
+export function proposedCluster(joinable: readonly Cluster[], requested: string): string {
+  const drawbacks = (one: Cluster): number => [one.state !== 'up', isOnThisComputer(one), one.copy_of].filter(Boolean).length
+  return (joinable.find(({ id }) => id === requested) ?? joinable.toSorted((a, b) => drawbacks(a) - drawbacks(b))[0])?.id ?? ''
 }
 
 /** Whether the settings require capabilities that the packaged service lacks. */

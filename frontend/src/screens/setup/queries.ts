@@ -4,6 +4,7 @@ import { call } from '../../api/http'
 import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
 import type { Cluster, CreateJoinToken, ForwardSetup, HostSetUp, List, SetupHost, SetUpHost, WaitingHost } from '../../api/types'
+import { rememberRestored } from '../../shared/nodes/restored'
 import { joins, type Plan, requestOf } from './plan'
 
 /** The desktop window on Windows truncates larger request bodies. */
@@ -58,7 +59,10 @@ export function useSetUp(link: string, host: SetupHost, clusters: readonly Clust
       if (via) return forwardSetup(via, { link, setup: requestOf(plan, host, token) })
       return call<HostSetUp>('setup', { method: 'POST', body: { link, setup: requestOf(plan, host, token), cluster: cluster?.id } satisfies SetUpHost })
     },
-    onSuccess: () => queries.invalidateQueries({ queryKey: ['clusters'] }),
+    onSuccess: ({ cluster, existed, result: { node, urls } }, plan) => {
+      if (plan.action === 'restore' && existed && cluster) rememberRestored({ cluster, node, urls })
+      return queries.invalidateQueries({ queryKey: ['clusters'] })
+    },
   })
   return { setUp, uploaded }
 }

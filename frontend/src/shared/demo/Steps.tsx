@@ -21,13 +21,14 @@ const useProgress = (cluster: string) =>
   useQuery({
     queryKey: ['c', cluster, 'demo-progress'], staleTime: 0,
     queryFn: async ({ signal }) => {
-      const [messages, integrations, run] = await Promise.all([
+      const [latest, logged, integrations, run] = await Promise.all([
         api.lastMessages(cluster, {}, { signal }).catch(() => undefined),
+        api.listMessages(cluster, { channel: orders, limit: 1 }, { signal }).catch(() => undefined), // unlike the times, the log survives a restart
         api.listIntegrations(cluster, {}, { signal }).catch(() => undefined),
         api.showWorkflowRun(cluster, { workflow: purchases, id: 'PR-1001', content: false }, { signal }).catch(() => undefined),
       ])
       return {
-        order: messages?.channels[orders] !== undefined,
+        order: latest?.channels[orders] !== undefined || (logged?.items.length ?? 0) > 0,
         stock: integrations?.items.some(({ name, last }) => name === stock && last !== undefined),
         approve: run !== undefined && ['done', 'failed', 'cancelled'].includes(run.state),
         build: integrations?.items.some(({ name }) => name !== stock),

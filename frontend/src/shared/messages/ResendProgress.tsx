@@ -10,24 +10,32 @@ import { failureSummary } from './cause'
 import { Delivered } from './Delivered'
 import { FailureReason } from './FailureReason'
 import { HeldBack, heldText } from './Held'
-import { countsOf } from './sendAll'
+import { countsOf, type Sent } from './sendAll'
 import type { Resending } from './useResend'
 import { OutcomeMark, titleOf } from './words'
 
+/** After an error, the total is not known, and further messages may have been sent. */
+export function resultText({ items, error, stopped }: Sent): string {
+  const { done, all } = countsOf(items)
+  if (error !== undefined) return done > 0 ? t('resend.interrupted.after', { n: done }) : t('resend.interrupted')
+  if (all === 0) return t(stopped ? 'resend.stopped' : 'resend.nothing')
+  return t('resend.done', { done, n: all })
+}
+
 /** The progress and then the results of a resend; nothing before it starts. */
-export function ResendProgress({ cluster, of: { sent, total, sendHeld, stop }, onClose }: { cluster: Cluster; of: Resending; onClose: () => void }) {
+export function ResendProgress({ cluster, of: { sent, total, sendHeld, resume, stop }, onClose }: { cluster: Cluster; of: Resending; onClose: () => void }) {
   if (!sent) return null
-  const { done, failed, refused, skipped, all, waiting } = countsOf(sent.items)
+  const { failed, refused, skipped, all, waiting } = countsOf(sent.items)
   const finished = all - waiting
   const running = total ? t('resend.progress', { done: finished, n: Math.max(total, finished) }) : t('resend.running')
   const rest = [failed > 0 && t('resend.failed', { n: failed }), refused > 0 && t('resend.refused', { n: refused }), skipped > 0 && t('resend.skipped', { n: skipped }), waiting > 0 && t('resend.waiting', { n: waiting })]
   return (
     <Dialog onClose={onClose} title={t('resend.title')} size="xl" closeOnClickOutside={false}>
       {sent.running && <Progress value={total ? Math.min(100, 100 * finished / total) : 100} striped={!total} aria-label={t('resend.running')} mb="sm" />}
-      <p role="status"><strong>{sent.running ? running : t('resend.done', { done, n: all })}</strong> {rest.filter(Boolean).join(' ')}</p>
+      <p role="status"><strong>{sent.running ? running : resultText(sent)}</strong> {rest.filter(Boolean).join(' ')}</p>
       {!sent.running && failed > 0 && <p>{t('resend.failed.help')}</p>}
       {!sent.running && <HeldBack items={sent.items} onSend={sendHeld} />}
-      {sent.error !== undefined && <Failed error={sent.error} />}
+      {sent.error !== undefined && <><Failed error={sent.error} retry={resume} /><p>{t('resend.interrupted.help')}</p></>}
       <ResentItems cluster={cluster} items={[...sent.items.filter((one) => one.outcome !== 'done'), ...sent.items.filter((one) => one.outcome === 'done')]} />
       <div className="row end">
         {sent.running && <Button variant="default" onClick={stop}>{t('resend.stop')}</Button>}

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest'
 import type { Resend, Resent, ResentMessages } from '../../api/types'
-import { countsOf, sendAll } from './sendAll'
+import { resultText } from './ResendProgress'
+import { countsOf, sendAll, type Sent } from './sendAll'
 
 const coverage = { nodes: 1, of: 1, missing: [] }
 const one = (id: string, outcome = 'done'): Resent => ({ id, outcome })
@@ -42,4 +43,13 @@ it('keeps what was done when the rest fails, and stops when it is told to', asyn
   const { asked, send } = server({ items: [one('a')], next: 'x' })
   await sendAll(send, { query: {} }, () => undefined, () => asked.length === 1)
   expect(asked).toHaveLength(1)
+})
+
+it.each<[Partial<Sent>, string]>([
+  [{ error: new Error('lost') }, 'The resend was interrupted.'],
+  [{ error: new Error('lost'), items: [{ id: 'a', outcome: 'done' }] as Sent['items'] }, 'The resend was interrupted. At least 1 message is done.'],
+  [{ stopped: true }, 'Stopped before the first message.'],
+  [{}, 'No message was left to resend.'],
+])('a resend that ends with %j states no total', (sent, text) => {
+  expect(resultText({ items: [], running: false, ...sent })).toBe(text)
 })

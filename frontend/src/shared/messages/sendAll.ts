@@ -10,8 +10,7 @@ export interface Sent {
   error?: unknown
 }
 
-/** Whatever is asked twice under one key is sent once. */
-export const newKey = (): string => [...crypto.getRandomValues(new Uint32Array(4))].map((n) => n.toString(36)).join('-')
+export { newKey } from '../../api/action'
 
 /** The limit of one request. */
 const maxIDs = 1000

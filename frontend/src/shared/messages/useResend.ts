@@ -12,6 +12,8 @@ export interface Resending {
   start: (request: Resend, total?: number) => Promise<Sent>
   /** Resends the messages whose outdated records the last resend has held back. */
   sendHeld: () => void
+  /** Continues the last resend. Its key prevents a second delivery. */
+  resume: () => void
   stop: () => void
   reset: () => void
 }
@@ -21,14 +23,14 @@ export function useResend(cluster: Cluster): Resending {
   const [sent, setSent] = useState<Sent>()
   const [total, setTotal] = useState<number>()
   const run = useRef({ stopped: false, shown: true })
-  const version = useRef<string>(undefined)
+  const last = useRef<Resend>(undefined)
   const queries = useQueryClient()
   const stop = () => { run.current.stopped = true }
   useEffect(() => () => { run.current.stopped = true }, [])
   const start = async (request: Resend, expected?: number) => {
     const own = { stopped: false, shown: true }
     run.current = own
-    version.current = request.version
+    last.current = request
     setTotal(expected)
     const limit = Math.min(Math.max(Math.ceil((expected ?? Infinity) / 20), 10), 100) // about 20 steps of progress
     const paged = request.query ? { ...request, query: { ...request.query, limit } } : request
@@ -38,11 +40,15 @@ export function useResend(cluster: Cluster): Resending {
   }
   const sendHeld = () => {
     const ids = sent?.items.filter((one) => one.held).map((one) => one.id) ?? []
-    void start({ ids, key: newKey(), overwrite_newer: true, ...(version.current !== undefined && { version: version.current }) }, ids.length)
+    const version = last.current?.version
+    void start({ ids, key: newKey(), overwrite_newer: true, ...(version !== undefined && { version }) }, ids.length)
+  }
+  const resume = () => {
+    if (last.current) void start(last.current, total)
   }
   const reset = () => {
     Object.assign(run.current, { stopped: true, shown: false })
     setSent(undefined)
   }
-  return { sent, total, start, sendHeld, stop, reset }
+  return { sent, total, start, sendHeld, resume, stop, reset }
 }

@@ -5,7 +5,8 @@ import { type Cause, CauseCode } from '../../api/types'
 import { currentLanguage, optionalText, t, time } from '../../text'
 import { germanMessages } from '../../text/messages'
 import { kindName } from './kinds'
-import { readable } from './readable'
+import { advises, readable } from './readable'
+import { ResumeLink } from './ResumeLink'
 
 /** Returns undefined for a cause that is absent, unknown, or lacks a parameter. The caller then shows the server's text. */
 export function causeText(cause: Cause | undefined): string | undefined {
@@ -40,7 +41,7 @@ export function Original({ text }: { text: string | undefined }): ReactNode {
 /** A sentence of the server that has no cause. If it had to be adapted, its original is under Details. */
 export function ServerText({ text, reword = readable }: { text: string | undefined; reword?: ((text: string) => string) | undefined }): ReactNode {
   const shown = text && reword(text)
-  return shown === text ? text : <>{shown}<Original text={text} /></>
+  return shown === text ? text : <>{shown}{advises(text ?? '', 'resume') && <ResumeLink />}<Original text={text} /></>
 }
 
 /** A translated sentence for an error that has no cause, with the server's text under Details. */
@@ -66,6 +67,7 @@ export function Explained({ cause, text, onAllow, children }: Props): ReactNode 
   return (
     <>
       {translated}
+      {cause?.code === CauseCode.ClusterPaused && <ResumeLink />}
       {onAllow && addresses.length > 0 && <div className="remedy"><Button variant="default" onClick={() => onAllow(addresses)}>{t('cause.allow')}</Button></div>}
       {children}
       <Original text={text} />

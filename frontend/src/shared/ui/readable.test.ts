@@ -12,7 +12,7 @@ test.each([
   ['outgoing/erp/retries: must be at most 10', 'Connection erp › retries: must be at most 10'],
   ['2 failed; resend them (signalbox messages --channel a.b), or wait', '2 failed; resend them (see the page “Messages”), or wait'],
   ['it is not delivered until you run signalbox topics move a CHANNEL. Decide now', 'it is not delivered until you use the page “Queues”. Decide now'],
-  ['job/cat is paused until an administrator runs signalbox resume job/cat', 'Job cat is paused until an administrator uses the page “Overview”'],
+  ['job/cat is paused until an administrator runs signalbox resume job/cat', 'Job cat is paused until an administrator uses the page “Review and resume”'],
 ])('%s is shown as %s', (text, shown) => {
   expect(readable(text)).toBe(shown)
 })

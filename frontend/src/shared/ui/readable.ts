@@ -7,7 +7,7 @@ import { phraseText } from './phrases'
 const pages = new Map(Object.entries({
   accounts: 'place.accounts', alerts: 'place.alerts', backup: 'place.backup', connections: 'kinds.many.outgoing', consumers: 'place.queues',
   integrations: 'place.integrations', job: 'place.jobs', jobs: 'place.jobs', messages: 'place.messages', nodes: 'place.nodes', once: 'place.outcomes',
-  ping: 'kinds.many.outgoing', resume: 'place.overview', runs: 'place.jobs', secrets: 'place.keys', status: 'place.overview', topics: 'place.queues',
+  ping: 'kinds.many.outgoing', resume: 'resume.title', runs: 'place.jobs', secrets: 'place.keys', status: 'place.overview', topics: 'place.queues',
   trace: 'place.messages', workflow: 'place.workflows', workflows: 'place.workflows',
 }))
 
@@ -46,6 +46,9 @@ const withoutEmptyBaseline = (text: string): string => text.replace(/, compared 
 
 /** Translates a common sentence. In any other, replaces kind/name with the definition's label, and a command with the page that does its work. */
 export const readable = (text: string): string => phraseText(text) ?? withKinds(withPages(withoutQuotes(withoutEmptyBaseline(text))))
+
+/** Whether a sentence advises the command with this verb. */
+export const advises = (text: string, verb: string): boolean => [...text.matchAll(command)].some((found) => found[2] === verb)
 
 /** Names a field of a request whose form is unknown: "/spec/max_in_flight" becomes "Max in flight". */
 export function pointerLabel(pointer: string): string {

@@ -3,6 +3,7 @@ import { Button, Loader } from '@mantine/core'
 import type { UseQueryResult } from '@tanstack/react-query'
 import type { LucideIcon } from 'lucide-react'
 import { type ReactNode, useEffect, useState } from 'react'
+import { isOutcomeUnknown } from '../../api/action'
 import { problemOf } from '../../api/http'
 import { type Problem, Text } from '../../api/types'
 import { t } from '../../text'
@@ -80,6 +81,7 @@ export function Failed({ error, retry, reword = readable, placed = [] }: FailedP
 const lacksRoute = ({ status, detail = '' }: Problem): boolean => status === 405 || detail.startsWith(Text.UnknownPath)
 
 function titleOf(problem: Problem): string {
+  if (isOutcomeUnknown(problem)) return t('error.title.unknown')
   if (problem.status === 0) return t('error.title.app')
   if (problem.status === 404) return t('error.title.missing')
   return problem.status >= 500 ? t('error.title.away') : t('error.title.refused')

@@ -10,6 +10,7 @@ export const causes = {
   'allow.variable': 'Die erlaubten Netze stammen aus einer Variablen. Ergänzen Sie dort {address}.',
   'cause.address_blocked': 'Die Adresse liegt in einem privaten Netz und ist daher zunächst gesperrt. Erlauben Sie sie, wenn Sie dem System dort vertrauen.',
   'cause.address_reserved': 'Die Adresse ist für besondere Zwecke reserviert und gesperrt. Prüfen Sie den Hostnamen.',
+  'cause.admin_response_lost': 'Die Anfrage wurde gesendet, aber ihre Antwort ging verloren. Ob sie ausgeführt wurde, ist daher offen. Prüfen Sie den aktuellen Stand, bevor Sie sie wiederholen.',
   'cause.allow': 'Diese Adresse erlauben',
   'cause.already_delivered': 'Es wurde nichts gesendet, weil dies Daten ändert, die bereits an {targets} zugestellt wurden und dort korrigiert werden müssen. Wählen Sie im Korrekturformular, ob dieses Ziel übersprungen wird oder auch die neuen Werte erhält.',
   'cause.ambiguous_number': '{field}: {value} ist mehrdeutig, weil der Punkt Tausender trennen könnte. Legen Sie das Dezimalzeichen der Quelle fest oder korrigieren Sie den Wert.',

@@ -58,6 +58,7 @@ export const common = {
   'error.title.forbidden': 'Ihre Rolle erlaubt das nicht',
   'error.title.missing': 'Nicht gefunden',
   'error.title.refused': 'Abgelehnt',
+  'error.title.unknown': 'Das Ergebnis ist unbekannt',
   'error.trace': 'Trace über alle Knoten anzeigen',
   'error.truncated': 'Die Antwort war unvollständig oder nicht lesbar. Prüfen Sie nach einer Änderung, ob sie übernommen wurde, bevor Sie es erneut versuchen.',
   'error.unreachable': 'Der Server dieser Seite antwortet nicht. Die Anfrage wird automatisch wiederholt.',

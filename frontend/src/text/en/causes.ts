@@ -9,6 +9,7 @@ export const causes = {
   'allow.variable': 'A variable supplies the allowed networks. Add {address} to that variable.',
   'cause.address_blocked': 'The address is in a private network, which is blocked by default. Allow it if you trust the system there.',
   'cause.address_reserved': 'The address is reserved for special use and is blocked. Check the host name.',
+  'cause.admin_response_lost': 'The request was sent, but its response was lost, so it may or may not have taken effect. Check the current state before you repeat it.',
   'cause.allow': 'Allow this address',
   'cause.already_delivered': 'Nothing was sent, because this changes data that was already delivered to {targets}, and must be corrected there. In the correction form, choose whether that target is skipped or also gets the new values.',
   'cause.ambiguous_number': '{field}: {value} is ambiguous, because the point may separate thousands. Set the source’s decimal mark, or correct the value.',

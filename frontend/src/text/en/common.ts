@@ -57,6 +57,7 @@ export const common = {
   'error.title.forbidden': 'Your role does not allow this',
   'error.title.missing': 'Not found',
   'error.title.refused': 'Request rejected',
+  'error.title.unknown': 'The outcome is unknown',
   'error.trace': 'Show the trace across all nodes',
   'error.truncated': 'The response was incomplete or unreadable. If you made a change, check whether it was applied before you try again.',
   'error.unreachable': 'The server for this page is not responding. Retrying automatically.',
