@@ -8,10 +8,12 @@ import { MutationCache, QueryCache, QueryClient, QueryClientProvider } from '@ta
 import { lazy } from 'react'
 import { createRoot } from 'react-dom/client'
 import * as z from 'zod/mini'
+import { onUnknownOutcome } from './api/action'
 import { ApiError } from './api/http'
 import { App } from './frame/App'
 import { removeUnsafeDrafts } from './screens/definitions/draft'
 import { CreationDialog } from './shared/form/creation'
+import { ignoreRepeatedClicks } from './shared/ui/doubleClick'
 import { currentLanguage, loadLanguage } from './text'
 import { theme } from './theme/theme'
 
@@ -19,6 +21,7 @@ import { theme } from './theme/theme'
 z.config({ jitless: true })
 
 removeUnsafeDrafts()
+ignoreRepeatedClicks()
 
 // Nobody is signed in any more: the list says so and why, and the sign-in shows.
 const signedOut = (error: unknown) => {
@@ -39,6 +42,9 @@ const queries: QueryClient = new QueryClient({
     mutations: { networkMode: 'always' },
   },
 })
+
+// The change may have been applied, so the screen must show the current state.
+onUnknownOutcome(() => void queries.invalidateQueries({ queryKey: ['c'] }))
 
 const NewDialog = lazy(() => import('./screens/definitions/NewDialog'))
 
