@@ -16,6 +16,8 @@ func (n *Node) newAlerts() *alerts.Manager {
 		ID:          n.identity.ID(),
 		Cluster:     n.cfg.Cluster,
 		ClusterID:   n.authority.Cluster(),
+		Fingerprint: func() string { return "sha256:" + n.authority.Fingerprint() },
+		Todo:        &n.todo,
 		Nodes:       n.peers,
 		ODB:         n.store,
 		ODBDown:     n.odbAway,

@@ -36,6 +36,7 @@ import (
 	"signalbox.internal/node/internal/ops/rehearsal"
 	"signalbox.internal/node/internal/ops/rejoin"
 	"signalbox.internal/node/internal/ops/rolling"
+	"signalbox.internal/node/internal/ops/todo"
 	"signalbox.internal/node/internal/ops/tunnel"
 	"signalbox.internal/node/internal/peering/accesssync"
 	"signalbox.internal/node/internal/peering/member"
@@ -198,6 +199,7 @@ type Node struct {
 	cluster      *clusterview.Cluster
 	health       *health.Monitor
 	alerts       *alerts.Manager
+	todo         todo.Sources
 	backups      *autobackup.Manager
 	tunnels      *tunnel.Manager
 	secretSync   *keysync.Secrets

@@ -31,6 +31,8 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 		Runner:    n.workflows,
 		RedactRun: n.messages.RedactRun,
 	}
+	todoHandlers := n.todoHandlers(env, workflows)
+	n.todo = todoHandlers.Sources
 	return slices.Concat(
 		jobs.Routes(),
 		n.topicHandlers().Routes(),
@@ -61,7 +63,7 @@ func (n *Node) workRoutes(env *endpoint.Env) []endpoint.Route {
 		n.invocations.Routes(),
 		n.integrationHandlers(env, jobs).Routes(),
 		workflows.Routes(),
-		n.todoHandlers(env, workflows).Routes(),
+		todoHandlers.Routes(),
 		outcomeadmin.Handlers{
 			Store:     n.outcomes,
 			Messages:  n.failures,

@@ -20,6 +20,7 @@ type MonitoringSpec struct {
 	Logs        LogRules     `json:"logs" title:"Logs" help:"Log levels and log retention."`
 	Traces      TraceRules   `json:"traces" title:"Traces" help:"Trace export over the OpenTelemetry protocol (OTLP)."`
 	ConsoleURL  string       `json:"console_url" title:"Console URL" help:"Address of the web console for the link in each alert notification. Defaults to the control address of the node that sends it." example:"https://signalbox.example.com" class:"site"`
+	AlertName   string       `json:"alert_name" title:"Name in alerts" help:"What alert notifications call this cluster. Defaults to its name, which a restored test copy marks as such." example:"acme-staging" class:"site"`
 	Description string       `json:"description" title:"Description" help:"Free-form notes." multiline:"true" class:"site"`
 
 	bindings

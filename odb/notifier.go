@@ -32,6 +32,8 @@ type NotifierSpec struct {
 
 	Service string `json:"service" title:"Service" help:"The service that receives the notification as its input." ref:"service" when:"type=service" required:"true" class:"site"`
 
+	Language string `json:"language" title:"Language" help:"The language of the notifications' sentences. Field names and codes in JSON stay the same." enum:"en,de" default:"en" class:"site"`
+
 	Severity string   `json:"severity" title:"Minimum severity" help:"warning: all alerts; critical: only critical alerts." enum:"warning,critical" default:"warning" class:"site"`
 	Rules    []string `json:"rules" title:"Rules" help:"Only alerts of these rules; * matches any text and a leading ! excludes. If empty, all rules." example:"connection*" advanced:"true" class:"site"`
 	Objects  []string `json:"objects" title:"Objects" help:"Only alerts about these objects, as KIND/NAME or NAME; * matches any text and a leading ! excludes. If empty, all objects." example:"service/orders.*" advanced:"true" class:"site"`

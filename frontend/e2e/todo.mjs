@@ -73,6 +73,23 @@ async function messages({ page, step, look, at, button }, card) {
   })
 }
 
+async function linkedItem({ page, step, look, api, app, until }, post, id) {
+  const status = page.getByRole('status').filter({ hasText: 'is no longer open' })
+  await step('the link of an alert opens its item, and says when it is resolved', async () => {
+    await post('topics/todo.book/publish', { body: { amount: 'none' } })
+    const item = await until(async () => (await api('todo')).body.items.find((one) => one.service === 'todo.book'), 'the message fails')
+    const { fingerprint } = (await app('clusters')).body.items.find((one) => one.id === id)
+    await page.evaluate((to) => { location.hash = to }, '#/open?' + new URLSearchParams({ ca: fingerprint, at: `/todo?item=${item.id}` }).toString())
+    await page.locator('.todo-card[aria-current]', { hasText: 'todo.book: 1 failed message' }).waitFor()
+    assert.equal(await status.count(), 0)
+    await look('todo-linked')
+    await post('messages/discard', { ids: [item.failure.sample.id] })
+    await status.waitFor()
+    await look('todo-linked-resolved')
+    await page.evaluate(() => { location.hash = '#/todo' })
+  })
+}
+
 async function laterMessages({ page, step, api, until }, post, card) {
   const dialog = page.getByRole('dialog')
   const unresolved = async () => (await api('messages?unresolved=true&service=todo.book')).body.items.map(({ id }) => id)
@@ -109,6 +126,7 @@ export default async function todo(kit) {
       await approvals(kit, post, card)
       await messages(kit, card)
       await laterMessages(kit, post, card)
+      await linkedItem(kit, post, id)
       await repairs({ ...kit, up, post, card })
     })
     await step('the link of a notification opens the items of its cluster', async () => {

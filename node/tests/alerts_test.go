@@ -62,7 +62,9 @@ func newAlerting(t *testing.T) *alerting {
 		}
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		a.received = append(a.received, n)
+		if !n.NewCause { // a condition can change its cause while nodes stop
+			a.received = append(a.received, n)
+		}
 	}))
 	return a
 }

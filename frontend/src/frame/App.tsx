@@ -78,7 +78,8 @@ function Screen({ route, clusters, cluster }: { route: Route; clusters: Cluster[
   if (area === 'preferences') return <Preferences />
   if (area === 'about') return <About />
   if (area === 'compare') return <CompareClusters clusters={clusters} route={route} />
-  if (area === 'todo' && only && !only.signed_in_as) return <SignIn cluster={only} code="" />
+  const notified = only ?? (route.query.item ? clusters.find((one) => one.id === route.query.cluster) : undefined)
+  if (area === 'todo' && notified && !notified.signed_in_as) return <SignIn key={notified.id} cluster={notified} code="" />
   if (area === 'todo') return <Todo clusters={clusters} route={route} />
   if (area === 'rollouts') return <Rollouts clusters={clusters} route={route} />
   if (route.path[0] !== 'c') return <Missing />

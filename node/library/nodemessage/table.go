@@ -6,8 +6,8 @@ var table = []Message{
 	{
 		Transport: "alert",
 		Keys:      []string{"status", "incident", "cluster", "rule", "condition", "object", "severity", "message", "since"},
-		Fields:    []string{"status", "incident", "cluster", "rule", "condition", "object", "severity", "message", "detail", "value", "since", "resolved_at", "affected", "affected/channels", "affected/jobs", "url"},
-		Meta:      []string{"affected", "url"},
+		Fields:    []string{"status", "incident", "cluster", "rule", "condition", "object", "severity", "message", "detail", "value", "since", "resolved_at", "affected", "affected/channels", "affected/jobs", "url", "app_url", "causes", "causes/title", "causes/code", "causes/text", "causes/advice", "causes/url", "causes/app_url", "new_cause"},
+		Meta:      []string{"affected", "url", "app_url", "causes", "new_cause"},
 		Losses:    map[string]string{"affected/omitted": ""},
 	},
 	{

@@ -39,6 +39,8 @@ type BackupResults struct {
 	Failures int             `json:"failures,omitempty" jsonschema:"number of consecutive runs that stored no verified backup"`
 	FailedAt time.Time       `json:"failed_at,omitzero" jsonschema:"when the latest of those runs failed"`
 	Error    string          `json:"error,omitempty" jsonschema:"why that run failed"`
+
+	ErrorCause string `json:"error_cause,omitempty" jsonschema:"the code of that error's cause, if it is of a known type"`
 }
 
 // BackupRun is a scheduled backup or test restore in progress.

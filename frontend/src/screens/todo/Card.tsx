@@ -39,16 +39,19 @@ interface CardProps {
   /** False if the cluster's list is outdated. */
   current: boolean
   item: TodoItem
+  /** A notification links to it. */
+  linked?: boolean
   start: (task: Task) => void
 }
 
 /** It is memoized, because the list renders again whenever any cluster responds. */
-export const ItemCard = memo(function ItemCard({ cluster, current, item, start }: CardProps): ReactNode {
+export const ItemCard = memo(function ItemCard({ cluster, current, item, linked = false, start }: CardProps): ReactNode {
   const Body = bodies[item.kind] ?? Other
   const title = titleOf(item, useIntegrationsBehind(cluster.id, [item.subject]))
   const help = useOrphanedRecords(cluster, item) ? t('todo.help.removedIntegration') : helpOf(item)
   return (
-    <article className="panel todo-card" data-kind={item.kind}>
+    <article className="panel todo-card" data-kind={item.kind} aria-current={linked || undefined}>
+      {linked && <div className="small quiet">{t('todo.linked')}</div>}
       <div className="row wrap">
         <h2 className="grow">{title}</h2>
         <a className="todo-cluster" href={href(['c', cluster.id])}><ClusterTile cluster={cluster} />{cluster.name}</a>

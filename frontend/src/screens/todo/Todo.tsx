@@ -16,6 +16,7 @@ import { ItemCard, RolloutCard } from './Card'
 import './cards.css'
 import { Gaps } from './Gaps'
 import { linkedCluster } from './linkedCluster'
+import { MissingItem } from './MissingItem'
 import { byUrgency } from './order'
 
 const pageSize = 30
@@ -24,14 +25,15 @@ const pageSize = 30
 const pollMs = (clusters: number): number => Math.max(3000, clusters * 300)
 
 export default function Todo({ clusters, route }: { clusters: Cluster[]; route: Route }): ReactNode {
-  const { service } = route.query
+  const { service, item: linked } = route.query
   const chosen = linkedCluster(clusters, route.query.cluster)
   const scope = chosen ? [chosen] : clusters
   const lists = useTodos(scope, pollMs(scope.length))
   const waiting = useWaitingRollouts()
   const [task, setTask] = useState<Task>()
   const [limit, setLimit] = useState(pageSize)
-  const rows = byUrgency(lists.flatMap((todo) => (service ? itemsOf(todo.items, service) : todo.items).map((item) => ({ todo, item }))))
+  const listed = byUrgency(lists.flatMap((todo) => (service ? itemsOf(todo.items, service) : todo.items).map((item) => ({ todo, item }))))
+  const rows = listed.toSorted((a, b) => Number(b.item.id === linked) - Number(a.item.id === linked))
   const ofScope = chosen ? rolloutsOf(waiting.rollouts, chosen.id) : waiting.rollouts
   const rollouts = service ? [] : ofScope
   const omitted = lists.reduce((sum, one) => sum + one.omitted, 0)
@@ -40,8 +42,9 @@ export default function Todo({ clusters, route }: { clusters: Cluster[]; route: 
     <div className="page">
       <PageHeader title={t('todo.heading')} help={t('todo.intro')} command={scope.length === 1 && only && { cluster: only, words: ['todo'] }} />
       <Filter clusters={clusters} chosen={chosen} service={service} />
+      {linked && rows[0]?.item.id !== linked && <MissingItem lists={lists} />}
       {rollouts.map((rollout) => <RolloutCard key={rollout.id} rollout={rollout} />)}
-      {rows.slice(0, limit).map(({ todo, item }) => <ItemCard key={`${todo.cluster.id} ${item.id}`} cluster={todo.cluster} current={todo.current} item={item} start={setTask} />)}
+      {rows.slice(0, limit).map(({ todo, item }) => <ItemCard key={`${todo.cluster.id} ${item.id}`} cluster={todo.cluster} current={todo.current} item={item} linked={item.id === linked} start={setTask} />)}
       {rows.length > limit && <p><Button variant="default" onClick={() => setLimit(limit + pageSize)}>{t('todo.more', { n: rows.length - limit })}</Button></p>}
       {omitted > 0 && <p className="quiet">{t('todo.omitted', { n: omitted })}</p>}
       <Gaps lists={lists.filter(isUnknown)} />

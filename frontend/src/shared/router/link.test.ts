@@ -20,3 +20,10 @@ it('opens nothing but places of a cluster that is known', () => {
   expect(openLink('signalbox://connect?url=x')).toBe(false)
   expect(openLink('https://open?x')).toBe(false)
 })
+
+it('opens the item of a notification, in a test copy if that has sent it', () => {
+  const clusters = [theirs, { ...theirs, id: 'copy', copy_of: 'acme' }]
+  const query = { ca: 'sha256:00ff', at: '/todo?item=12ab' }
+  expect(resolveLink(clusters, query)).toBe('#/todo?cluster=xyz&item=12ab')
+  expect(resolveLink(clusters, { ...query, copy: '1' })).toBe('#/todo?cluster=copy&item=12ab')
+})

@@ -1,7 +1,7 @@
 // Links that others can open: signalbox://open names the cluster by its authority, because
 // the list of somebody else's app knows it under another id.
 import type { Cluster } from '../../api/types'
-import { go, href } from './router'
+import { go, href, parseHash } from './router'
 
 /** A link to the screen in sight, for an app on another machine. */
 export function appLink(cluster: Pick<Cluster, 'id' | 'name' | 'fingerprint'>, hash = location.hash): string {
@@ -10,11 +10,14 @@ export function appLink(cluster: Pick<Cluster, 'id' | 'name' | 'fingerprint'>, h
   return 'signalbox://open?' + new URLSearchParams({ ca: cluster.fingerprint, cluster: cluster.name, ...(at !== '' && { at }) }).toString()
 }
 
-/** What an address of this app is for such a link: the cluster that has the authority. */
-export function resolveLink(clusters: readonly Pick<Cluster, 'id' | 'fingerprint'>[], query: Record<string, string>): string | undefined {
-  const cluster = clusters.find((one) => one.fingerprint === query.ca)
+/** The address in this app for such a link. A test copy has the CA of its original, so its links say that they are a copy's. */
+export function resolveLink(clusters: readonly Pick<Cluster, 'id' | 'fingerprint' | 'copy_of'>[], query: Record<string, string>): string | undefined {
+  const candidates = clusters.filter((one) => one.fingerprint === query.ca)
+  const cluster = candidates.find((one) => !!one.copy_of === !!query.copy) ?? candidates[0]
   if (!cluster) return undefined
   const at = query.at ?? ''
+  const linked = parseHash(at.replace(/^\//, ''))
+  if (linked.path[0] === 'todo') return href(['todo'], { cluster: cluster.id, item: linked.query.item })
   return href(['c', cluster.id]) + (/^\/[^\s]*$/.test(at) ? at : '')
 }
 

@@ -112,11 +112,9 @@ func (m *Manager) Test(ctx context.Context, name string) (alertapi.NotifierTest,
 		if n.Name != name {
 			continue
 		}
+		m.readTestCopy(ctx)
 		start := time.Now()
-		err := m.send(ctx, n, Notification{
-			Status: StatusTest, Incident: odb.NewID(), Cluster: m.cfg.Cluster, Rule: "test", Condition: "test", Object: "notifier/" + name,
-			Severity: healthapi.HealthWarning, Message: "This is a test of the notifier " + name + ". No action is required.", Since: m.now(), URL: m.link("notifiers"),
-		})
+		err := m.send(ctx, n, m.testNotification(n))
 		result := alertapi.NotifierTest{OK: err == nil, TookMS: float64(time.Since(start).Microseconds()) / 1000}
 		if err != nil {
 			result.Error, result.Cause = truncate(err.Error()), failure.Classify(err)
@@ -124,4 +122,12 @@ func (m *Manager) Test(ctx context.Context, name string) (alertapi.NotifierTest,
 		return result, nil
 	}
 	return alertapi.NotifierTest{}, odb.Errorf(odb.NotFound, "test notifier", name, "it does not exist; list the notifiers with signalbox list notifier")
+}
+
+func (m *Manager) testNotification(to notifier) Notification {
+	defer m.lock()()
+	n := m.newNotification(to, StatusTest, "notifiers")
+	n.Incident, n.Rule, n.Condition, n.Object = odb.NewID(), StatusTest, StatusTest, "notifier/"+to.Name
+	n.Severity, n.Message, n.Since = healthapi.HealthWarning, n.language.Text("test", "name", to.Name), m.now()
+	return n
 }

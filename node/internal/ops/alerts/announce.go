@@ -2,8 +2,8 @@ package alerts
 
 import (
 	"context"
-	"fmt"
 	"slices"
+	"strconv"
 	"time"
 )
 
@@ -22,7 +22,7 @@ func (m *Manager) dueAnnouncement(n notifier, now time.Time) *announcement {
 
 // announce makes one attempt to deliver an announcement. A failure does not delay the notifier's alerts.
 func (m *Manager) announce(ctx context.Context, n notifier, l *lane, a *announcement) {
-	err := m.sendOnce(ctx, n, m.approvalNotification(a))
+	err := m.sendOnce(ctx, n, m.approvalNotification(n, a))
 	defer m.lock()()
 	l.busy = false
 	signal(m.wake)
@@ -47,29 +47,18 @@ func (m *Manager) announce(ctx context.Context, n notifier, l *lane, a *announce
 }
 
 // approvalNotification has neither questions nor run IDs, because its recipients have no role.
-func (m *Manager) approvalNotification(a *announcement) Notification {
-	subject, noun := "Workflow "+a.Workflow, "run"
+func (m *Manager) approvalNotification(to notifier, a *announcement) Notification {
+	defer m.lock()()
+	n := m.newNotification(to, StatusApproval, todoPage)
+	n.Incident, n.Rule, n.Condition, n.Object = a.ID, StatusApproval, StatusApproval, "service/"+a.Workflow
+	n.Severity, n.Value, n.Since, n.integration = "info", float64(a.Count), a.Since, a.Integration
+	key, name := "approval.runs", a.Workflow
 	if a.Integration != "" {
-		subject, noun = "Integration "+a.Integration, "record"
+		key, name = "approval.records", a.Integration
 	}
-	message := fmt.Sprintf("%s has %d new %ss that wait for approval.", subject, a.Count, noun)
-	if a.Count == 1 {
-		message = fmt.Sprintf("%s has a new %s that waits for approval.", subject, noun)
-	}
+	n.Message = n.language.Text(key, "name", name, "n", strconv.Itoa(a.Count))
 	if !a.Due.IsZero() {
-		message += " Decide before " + a.Due.Format("2006-01-02 15:04 MST") + "."
+		n.Message += " " + n.language.Text("approval.due", "at", a.Due.Format("2006-01-02 15:04 MST"))
 	}
-	return Notification{
-		Status:    StatusApproval,
-		Incident:  a.ID,
-		Cluster:   m.cfg.Cluster,
-		Rule:      StatusApproval,
-		Condition: StatusApproval,
-		Object:    "service/" + a.Workflow,
-		Severity:  "info",
-		Message:   message,
-		Value:     float64(a.Count),
-		Since:     a.Since,
-		URL:       m.appURL(fmt.Sprintf("todo?cluster=%.16s", m.cfg.ClusterID)),
-	}
+	return n
 }

@@ -140,11 +140,11 @@ func TestAnnouncementLinksToTheTodoList(t *testing.T) {
 		t.Fatal(err)
 	}
 	simulate(t, "a", func(w *world) {
-		m := &Manager{cfg: w.node("a").cfg}
+		m := New(w.node("a").cfg)
 		m.cfg.ClusterID = "0123456789abcdef0123"
 		m.cfg.Snapshot = func() *odb.Snapshot { return snap }
 		const want = "https://127.0.0.1/#/todo?cluster=0123456789abcdef"
-		if got := m.approvalNotification(&announcement{}).URL; got != want {
+		if got := m.approvalNotification(notifier{S: new(odb.NotifierSpec)}, &announcement{}).URL; got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	})

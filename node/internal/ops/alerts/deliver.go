@@ -95,7 +95,8 @@ func (s *state) due(in *incident, n notifier, now time.Time) string {
 		return ""
 	}
 	switch d := in.Deliveries[n.ID]; {
-	case d.Firing.Sent.IsZero():
+	case in.open() && len(in.Causes) == 0:
+	case d.Firing.Sent.IsZero(), in.open() && len(in.untoldCauses(d)) > 0:
 		if receives(n.S, in.key) && s.mutedUntil(in, instant.Earliest(now, in.Resolved)).IsZero() {
 			return StatusFiring
 		}
@@ -182,7 +183,7 @@ func (m *Manager) sendBatch(ctx context.Context, n notifier, l *lane, batch []*i
 		status, proceed := m.state.due(in, n, now), m.sending && now.Sub(start) < batchTime
 		var notification Notification
 		if status != "" {
-			notification = m.notification(in, status)
+			notification = m.notification(in, n, status)
 		}
 		if status == StatusFiring && in.Unconfirmed {
 			notification.proceed = func(ctx context.Context) bool { return m.recheck(ctx, n, l, in.ID, now) }
@@ -204,16 +205,16 @@ func (m *Manager) deliver(ctx context.Context, n notifier, l *lane, in *incident
 		return false
 	}
 	defer m.lock()()
-	now, id := m.now(), notification.Incident
+	now, id := m.now(), in.ID
 	if err == nil && notification.Status == StatusFiring && m.state.Incidents[id] == nil {
 		m.state.Incidents[id] = in // it was withdrawn during the attempt, and now needs its recovery
 	}
 	result := new(outcome)
 	if in := m.state.Incidents[id]; in != nil && (err == nil || in.Deliveries[n.ID] != nil) {
 		d := in.deliveryTo(n.ID, n.Name)
-		result = &d.Firing
-		if notification.Status == StatusResolved {
-			result = &d.Recovery
+		result = d.outcomeOf(notification)
+		if err == nil && notification.Status == StatusFiring {
+			d.Told = instant.Latest(d.Told, notification.newest)
 		}
 	}
 	if err == nil {
@@ -233,6 +234,16 @@ func (m *Manager) deliver(ctx context.Context, n notifier, l *lane, in *incident
 		m.changed()
 	}
 	return false
+}
+
+func (d *delivery) outcomeOf(n Notification) *outcome {
+	switch {
+	case n.Status == StatusResolved:
+		return &d.Recovery
+	case n.NewCause:
+		return &d.Update
+	}
+	return &d.Firing
 }
 
 // sendOnce is like send, but an incomplete delivery counts as sent. The notifier's state reports it.

@@ -95,6 +95,9 @@ func (s *state) fire(f healthapi.Finding, now time.Time) *incident {
 		ID: odb.NewID(), key: keyOf(f), Condition: f.Condition, Message: truncate(f.Message), Detail: truncate(f.Detail), Value: f.Value,
 		Since: stamp(f.Since), Fired: now, Affected: f.Affected,
 	}
+	if health.QuotesService(f.Condition) { // the state is not encrypted
+		in.Detail = ""
+	}
 	s.Incidents[in.ID] = in
 	return in
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"signalbox.internal/node/internal/ops/testcopy"
 	"signalbox.internal/node/internal/peering/member"
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/traffic/outgoing"
@@ -40,9 +41,11 @@ type Sender interface {
 
 // Config is what a [Manager] needs. All fields are required unless they state a default.
 type Config struct {
-	ID          string // of this node
-	Cluster     string // name of the cluster
-	ClusterID   string // the web console has its first 16 characters in its addresses
+	ID          string        // of this node
+	Cluster     string        // name of the cluster
+	ClusterID   string        // the web console has its first 16 characters in its addresses
+	Fingerprint func() string // of its CA, by which the desktop app knows it
+	Todo        Todo
 	Health      func(context.Context) healthapi.ClusterHealth
 	Witnesses   func() map[string][]string                         // see [health.Monitor.Witnesses]
 	Connections func() []outgoing.Health                           // as this node finds them
@@ -90,6 +93,8 @@ type Manager struct {
 	reviewing    time.Time     // since when it has had the ODB and unconfirmed incidents
 	scanned      time.Time     // when approvals were last read
 	scanDelay    time.Duration // until they are read again
+	items        itemScan
+	sightings    map[string]map[string]sighting // by the IDs of incident and cause
 
 	keeping     sync.Mutex // orders writes of the local copy
 	kept        string     // its digest
@@ -104,6 +109,7 @@ type Manager struct {
 	leading     bool             // this node is the coordinator; only Run changes it
 	sending     bool             // deliveries may continue
 	coordinator *member.View     // nil unless it is another node
+	restored    *testcopy.Record // nil until it has been read
 	lanes       map[string]*lane // by the notifier's definition ID
 }
 

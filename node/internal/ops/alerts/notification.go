@@ -3,12 +3,14 @@ package alerts
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode"
 
+	"signalbox.internal/node/internal/ops/alerts/wording"
 	"signalbox.internal/node/wire/healthapi"
-	"signalbox.internal/odb"
 	"signalbox.internal/odb/textlimit"
 )
 
@@ -38,42 +40,39 @@ type Notification struct {
 	Affected *healthapi.Affected `json:"affected,omitempty" input:"meta"`
 	URL      string              `json:"url,omitempty" input:"meta"` // of the web console
 
+	AppURL   string          `json:"app_url,omitempty" input:"meta"` // opens the same page in the desktop app
+	Causes   []NotifiedCause `json:"causes,omitempty" input:"meta"`
+	NewCause bool            `json:"new_cause,omitempty" input:"meta"` // the incident has been notified before
+
+	language    wording.Language
+	integration string    // replaces Object for people
+	affected    string    // Affected for people
+	newest      time.Time // when the incident got the last of Causes
+
 	// proceed, unless nil, is called after connecting. If it returns false, the sender writes nothing and returns [errPostponed].
 	proceed func(context.Context) bool
 }
 
-func (m *Manager) notification(in *incident, status string) Notification {
-	n := Notification{
-		Status: status, Incident: in.ID, Cluster: m.cfg.Cluster, Rule: in.Rule, Condition: in.Condition, Object: in.Object,
-		Severity: in.Severity, Message: in.Message, Detail: in.Detail, Value: in.Value, Since: in.Since, Affected: in.Affected, URL: m.link("alerts"),
-	}
-	if status == StatusResolved {
-		n.ResolvedAt, n.URL = in.Resolved, m.link("timeline?incident="+in.ID)
-	}
-	return n
+// NotifiedCause says what has failed, why, and where it is repaired. It has no content.
+type NotifiedCause struct {
+	Title  string `json:"title"`
+	Code   string `json:"code,omitempty"` // of the cause or the error, if it is a known one
+	Text   string `json:"text,omitempty"` // absent if Title says it all
+	Advice string `json:"advice,omitempty"`
+	URL    string `json:"url,omitempty"`
+	AppURL string `json:"app_url,omitempty"`
 }
 
-// link is [Manager.appURL] for a page of this cluster.
-func (m *Manager) link(page string) string {
-	return m.appURL(fmt.Sprintf("c/%.16s/%s", m.cfg.ClusterID, page))
-}
-
-// appURL returns the address of a page of the web console, or "" if this node's address is not known yet.
-func (m *Manager) appURL(route string) string {
-	base := strings.TrimRight(odb.MonitoringOf(m.cfg.Snapshot()).ConsoleURL, "/")
-	for _, v := range m.cfg.Nodes.Views() {
-		if base == "" && v.ID == m.cfg.ID && v.Control != "" {
-			base = "https://" + v.Control
-		}
+// step tells a notification from the others of its incident.
+func (n Notification) step() string {
+	if n.NewCause {
+		return n.Status + "." + strconv.FormatInt(n.newest.UnixMilli(), 10)
 	}
-	if base == "" {
-		return ""
-	}
-	return base + "/#/" + route
+	return n.Status
 }
 
 // id is the same for every attempt to deliver the notification.
-func (n Notification) id() string { return n.Incident + "." + n.Status }
+func (n Notification) id() string { return n.Incident + "." + n.step() }
 
 // title is one line.
 func (n Notification) title() string {
@@ -81,28 +80,50 @@ func (n Notification) title() string {
 	if label == StatusFiring {
 		label = n.Severity
 	}
-	return oneLine(fmt.Sprintf("[%s] %s: %s", strings.ToUpper(label), n.Cluster, n.Message))
+	return oneLine(fmt.Sprintf("[%s] %s: %s", strings.ToUpper(n.language.Text("status."+label)), n.Cluster, n.Message))
 }
 
-// facts returns the lines that follow the title.
+// facts returns the lines that follow the title. An empty one separates paragraphs.
 func (n Notification) facts() (lines []string) {
-	add := func(name, value string) {
+	add := func(label, value string) {
 		if value != "" {
-			lines = append(lines, name+": "+oneLine(value))
+			lines = append(lines, n.language.Text("label."+label)+": "+oneLine(value))
+		}
+	}
+	causeLabel := "cause"
+	if n.NewCause {
+		causeLabel = "newCause"
+	}
+	causes := n.Causes
+	if len(causes) == 0 {
+		causes = []NotifiedCause{{URL: n.URL, AppURL: n.AppURL}}
+	}
+	for i, c := range causes {
+		if i > 0 && c.AppURL != causes[i-1].AppURL {
+			add("also", c.Title)
+		}
+		add(causeLabel, c.Text)
+		if i+1 == len(causes) || c.AppURL != causes[i+1].AppURL { // the causes of one item share the rest
+			add("advice", c.Advice)
+			add("link", c.URL)
+			add("app", c.AppURL)
+			lines = append(lines, "")
 		}
 	}
 	const layout = "2006-01-02 15:04:05 MST"
-	add("Error", n.Detail)
-	add("Object", n.Object)
-	add("Affected", n.Affected.String())
-	add("Rule", n.Rule)
-	add("Severity", n.Severity)
-	add("Since", n.Since.Format(layout))
-	if !n.ResolvedAt.IsZero() {
-		add("Resolved", fmt.Sprintf("%s (after %s)", n.ResolvedAt.Format(layout), n.ResolvedAt.Sub(n.Since).Round(time.Second)))
+	if n.integration != "" {
+		add("integration", n.integration)
+	} else {
+		add("object", n.Object)
 	}
-	add("Incident", n.Incident)
-	add("Link", n.URL)
+	add("affected", n.affected)
+	add("rule", n.Rule)
+	add("severity", n.language.Text("status."+n.Severity))
+	add("since", n.Since.Format(layout))
+	if !n.ResolvedAt.IsZero() {
+		add("resolved", n.language.Text("resolved", "at", n.ResolvedAt.Format(layout), "duration", n.ResolvedAt.Sub(n.Since).Round(time.Second).String()))
+	}
+	add("incident", n.Incident)
 	return lines
 }
 
@@ -124,12 +145,12 @@ func (n Notification) teams() any {
 		color = "good"
 	}
 	body := []object{{"type": "RichTextBlock", "inlines": []object{{"type": "TextRun", "text": n.title(), "weight": "bolder", "color": color}}}}
-	for _, line := range n.facts() {
+	for _, line := range slices.DeleteFunc(n.facts(), func(line string) bool { return line == "" }) {
 		body = append(body, object{"type": "RichTextBlock", "spacing": "small", "inlines": []object{{"type": "TextRun", "text": line}}})
 	}
 	card := object{"$schema": "http://adaptivecards.io/schemas/adaptive-card.json", "type": "AdaptiveCard", "version": "1.2", "body": body}
 	if n.URL != "" {
-		card["actions"] = []object{{"type": "Action.OpenUrl", "title": "Open in Signalbox", "url": n.URL}}
+		card["actions"] = []object{{"type": "Action.OpenUrl", "title": n.language.Text("label.open"), "url": n.URL}}
 	}
 	return object{"type": "message", "attachments": []object{{
 		"contentType": "application/vnd.microsoft.card.adaptive",

@@ -26,6 +26,7 @@ import (
 	"signalbox.internal/node/internal/runtime/workflow"
 	"signalbox.internal/node/internal/traffic/outgoing"
 	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -58,6 +59,7 @@ type world struct {
 	sent             []sentNotification
 	approvals        []workflow.Approval
 	asked            int
+	items            []todoapi.TodoItem
 }
 
 type sentNotification struct {
@@ -143,6 +145,8 @@ func (w *world) start(id string) {
 	ctx, kill := context.WithCancel(w.t.Context())
 	n := &simNode{instance: odb.NewID(), mux: http.NewServeMux(), kill: kill, Manager: New(Config{
 		ID: id, Cluster: "acme", Sender: env, Nodes: env, ODB: env, Dir: dir, Ready: ready, Now: time.Now, Log: slog.New(slog.DiscardHandler),
+		Fingerprint: func() string { return "sha256:00ff" },
+		Todo:        env,
 		Health:      env.check,
 		Witnesses:   env.readWitnesses,
 		Connections: func() (all []outgoing.Health) { w.set(func() { all = w.connections }); return all },

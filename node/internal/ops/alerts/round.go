@@ -18,6 +18,7 @@ const loadAttempts = 3
 func (m *Manager) round(ctx, sending context.Context) {
 	defer m.keepLocalCopy()
 	leading := m.elect(ctx)
+	m.readTestCopy(ctx)
 	loaded := m.load(ctx)
 	if !leading {
 		if loaded && !m.leading { // otherwise its deliveries are still running
@@ -42,6 +43,7 @@ func (m *Manager) round(ctx, sending context.Context) {
 	var approvals []workflow.Approval
 	if loaded {
 		approvals = m.scanApprovals(ctx, notifiers)
+		m.scanItems(ctx, health.Findings, notifiers)
 		if !m.hasWork(health, notifiers, approvals) {
 			m.releaseLease(ctx)
 			return
@@ -68,7 +70,7 @@ func (m *Manager) hasWork(health healthapi.ClusterHealth, notifiers []notifier, 
 	defer m.lock()()
 	now := m.now()
 	resolved, firing := m.evaluator.observe(m.state, health, now)
-	m.maintain(notifiers)
+	m.maintain(health, notifiers)
 	work := len(resolved)+len(firing) > 0 || m.unsaved || digest != m.store.head.Checksum || m.busy()
 	work = work || len(m.state.nextAnnouncements(notifiers, approvals)) > 0
 	for _, n := range notifiers {
@@ -100,11 +102,16 @@ func (m *Manager) evaluate(health healthapi.ClusterHealth, witnesses map[string]
 		in.Unconfirmed = withoutODB && m.mayBeIsolation(f)
 		note(alertapi.AlertFired, in)
 	}
-	m.maintain(notifiers)
+	m.maintain(health, notifiers)
 }
 
-// maintain plans deliveries and applies the retention. The caller holds the lock.
-func (m *Manager) maintain(notifiers []notifier) {
+// maintain explains incidents, plans deliveries and applies the retention. The caller holds the lock.
+func (m *Manager) maintain(health healthapi.ClusterHealth, notifiers []notifier) {
+	m.explain(health.Findings, notifiers)
+	if record := m.testCopy(); record != m.state.TestCopy {
+		m.state.TestCopy = record
+		m.changed()
+	}
 	if m.state.dropAnnouncements(m.cfg.Snapshot()) {
 		m.changed()
 	}

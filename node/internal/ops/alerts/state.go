@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"signalbox.internal/node/internal/ops/testcopy"
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/wire/alertapi"
 	"signalbox.internal/node/wire/healthapi"
@@ -27,6 +28,7 @@ type state struct {
 	Mutes     map[string]*mute     `json:"mutes"`
 
 	Approvals map[string]*announced `json:"approvals,omitempty"` // by the notifier's definition ID
+	TestCopy  testcopy.Record       `json:"test_copy,omitzero"`  // see [Manager.testCopy]
 }
 
 func newState() *state {
@@ -57,6 +59,9 @@ type incident struct {
 	// Witnesses names the nodes that found the condition, unless all did.
 	Witnesses []string `json:"witnesses,omitempty"`
 
+	// Causes is ordered by time. It is empty until [Manager.explain] has set it, and in the state of earlier releases.
+	Causes []cause `json:"causes,omitempty"`
+
 	// Unconfirmed marks an incident that a node without the ODB has fired, until [Manager.review] has decided
 	// on it. It is never stored in the ODB.
 	Unconfirmed bool `json:"unconfirmed,omitempty"`
@@ -79,6 +84,9 @@ type delivery struct {
 	Notifier string  `json:"notifier"`
 	Firing   outcome `json:"firing,omitzero"`
 	Recovery outcome `json:"recovery,omitzero"`
+
+	Update outcome   `json:"update,omitzero"` // of the latest notification about new causes
+	Told   time.Time `json:"told,omitzero"`   // the notifier has received the causes up to this time
 }
 
 // outcome summarizes the attempts to deliver one notification.
@@ -139,7 +147,11 @@ func (in *incident) merge(other *incident) {
 		ours := in.deliveryTo(id, theirs.Notifier)
 		ours.Firing.merge(theirs.Firing)
 		ours.Recovery.merge(theirs.Recovery)
+		if theirs.Told.After(ours.Told) {
+			ours.Update, ours.Told = theirs.Update, theirs.Told
+		}
 	}
+	in.mergeCauses(other)
 }
 
 // deliveryTo returns the delivery to a notifier, and creates it if necessary.

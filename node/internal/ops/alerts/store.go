@@ -33,7 +33,7 @@ type packed struct {
 }
 
 func (s *state) pack() packed {
-	if len(s.Incidents)+len(s.Mutes)+len(s.Approvals) == 0 {
+	if len(s.Incidents)+len(s.Mutes)+len(s.Approvals) == 0 && !s.TestCopy.IsCopy() {
 		return packed{}
 	}
 	text, _ := json.Marshal(s) //nolint:errcheck // it holds only finite numbers and valid times

@@ -67,6 +67,7 @@ func (t *timeline) addIncident(in *incident) {
 		notice := e
 		notice.Notifier = d.Notifier
 		t.addOutcome(notice, d.Firing, "2"+id)
+		t.addOutcome(notice, d.Update, "3"+id)
 		notice.Message = "Resolved: " + in.Message
 		t.addOutcome(notice, d.Recovery, "5"+id)
 	}

@@ -62,18 +62,18 @@ func (t Transports) Send(ctx context.Context, to notifier, n Notification) (err 
 	return err
 }
 
-// mail threads a recovery under the mail that announced its incident.
+// mail threads a new cause and a recovery under the mail that announced its incident.
 func (t Transports) mail(ctx context.Context, to notifier, n Notification) error {
 	messageID := func(status string) string {
 		return fmt.Sprintf("<%s.%s.%s@signalbox.invalid>", n.Incident, status, to.ID)
 	}
 	headers := map[string]string{"Auto-Submitted": "auto-generated", "X-Signalbox-Incident": n.Incident}
-	if n.Status == StatusResolved {
+	if n.Status == StatusResolved || n.NewCause {
 		headers["In-Reply-To"], headers["References"] = messageID(StatusFiring), messageID(StatusFiring)
 	}
 	args, err := json.Marshal(map[string]any{
 		"connection": to.S.Connection, "from": to.S.From, "to": to.S.To,
-		"subject": n.title(), "text": n.text(), "headers": headers, "message_id": messageID(n.Status),
+		"subject": n.title(), "text": n.text(), "headers": headers, "message_id": messageID(n.step()),
 	})
 	if err != nil {
 		return err
@@ -140,7 +140,7 @@ func (t Transports) call(ctx context.Context, to notifier, n Notification) error
 	if err != nil {
 		return err
 	}
-	call := &service.Call{CID: odb.NewID(), Service: to.S.Service, Channel: "alert", Input: input, RepeatID: to.ID + " " + n.Incident + " " + n.Status}
+	call := &service.Call{CID: odb.NewID(), Service: to.S.Service, Channel: "alert", Input: input, RepeatID: to.ID + " " + n.Incident + " " + n.step()}
 	call.Identity.ID = call.RepeatID // a resend has another RepeatID
 	if _, err := t.Invoker.Invoke(ctx, call); err != nil {
 		return fmt.Errorf("call service %s: %s", to.S.Service, service.AsError(err).Message)

@@ -29,7 +29,8 @@ func (plainSecrets) Open(_, _, _ string, s odb.Secret) (string, error) { return 
 func hostile() Notification {
 	return Notification{
 		Status: StatusFiring, Incident: "01abc", Cluster: "acme", Rule: "error-rate", Object: "service/orders", Severity: "critical",
-		Message: "Service orders\r\nBcc: other@example.com fails.", Detail: "<!channel> [here](https://example.com) & *more*\nIncident: forged",
+		Message: "Service orders\r\nBcc: other@example.com fails.",
+		Causes:  []NotifiedCause{{Text: "<!channel> [here](https://example.com) & *more*\nIncident: forged"}},
 	}
 }
 
@@ -82,7 +83,7 @@ func TestWebhookFormats(t *testing.T) {
 		Mrkdwn bool
 	}{Mrkdwn: true}
 	send("slack", &slack)
-	const want = "[CRITICAL] acme: Service orders Bcc: other@example.com fails.\n\nError: &lt;!channel&gt; [here](https://example.com) &amp; *more* Incident: forged\n"
+	const want = "[CRITICAL] acme: Service orders Bcc: other@example.com fails.\n\nCause: &lt;!channel&gt; [here](https://example.com) &amp; *more* Incident: forged\n"
 	if slack.Mrkdwn || !strings.HasPrefix(slack.Text, want) {
 		t.Errorf("slack = %+v, want unformatted text that starts with %q", slack, want)
 	}

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"time"
 
+	"signalbox.internal/node/api/failure"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/file"
 	"signalbox.internal/node/internal/platform/diskspace"
 	"signalbox.internal/node/service"
@@ -125,10 +127,10 @@ func isMissing(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) && !ofConnection
 }
 
-// readable reduces the error of a connection to its message, which contains no credentials.
+// readable reduces the error of a connection to its cause and its message, which contains no credentials.
 func readable(err error) error {
 	if e, ok := errors.AsType[*service.Error](err); ok {
-		return errors.New(e.Message)
+		return failure.New(e.Message, connector.Classify(err))
 	}
 	return err
 }

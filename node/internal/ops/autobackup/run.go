@@ -167,7 +167,7 @@ func (r *run) writeVerified(ctx context.Context, name string) error {
 	if len(missing) > 0 {
 		r.Last.Warning = describe(fmt.Errorf("service code is missing, so no older file was deleted; redeploy %s", odb.LostCode(missing)))
 	}
-	r.Failures, r.FailedAt, r.Error = 0, time.Time{}, ""
+	r.Failures, r.FailedAt, r.Error, r.ErrorCause = 0, time.Time{}, "", ""
 	r.Running.Phase = backupapi.BackupPruning // the file no longer counts as unverified
 	r.DefinitionVersion, r.Unpacked = r.Version, 0
 	for _, part := range sum.Parts {

@@ -9,6 +9,7 @@ import (
 	"unicode"
 
 	"signalbox.internal/node/api/base"
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/platform/smallstate"
 	"signalbox.internal/node/wire/backupapi"
 	"signalbox.internal/odb"
@@ -104,6 +105,10 @@ func (s *schedule) interrupted(run *backupapi.BackupRun) {
 // fail records a run that stored no verified backup.
 func (s *state) fail(cause error, at time.Time) {
 	s.Failures, s.FailedAt, s.Error = s.Failures+1, at, describe(cause)
+	s.ErrorCause = ""
+	if known := failure.Classify(cause); known != nil {
+		s.ErrorCause = known.Code
+	}
 }
 
 // endRun clears Running, and remembers its file if that may exist without having been verified.

@@ -36,6 +36,9 @@ func (e *evaluation) observeBackupSchedules() {
 			o.Cause = base.NewCause(base.CauseRestoredSchedule)
 		case s.Failures > 0:
 			o.Message, o.Detail, o.Value = fmt.Sprintf("The last backup of schedule %s failed.", s.Name), s.Error, float64(s.Failures)
+			if s.ErrorCause != "" {
+				o.Cause = base.NewCause(s.ErrorCause, "connection", s.Connection)
+			}
 		case s.Test != nil && s.Test.Skipped:
 			o.Message, o.Detail = fmt.Sprintf("The test restore of backup schedule %s was skipped.", s.Name), s.Test.Error
 			o.Cause = base.NewCause(base.CauseRestoreTestNoRoom)

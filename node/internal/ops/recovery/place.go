@@ -53,6 +53,9 @@ func (r *restorer) prepareODB(ctx context.Context, store *sqldb.DB, identity *cl
 	if err := r.detachGrants(ctx, store); err != nil {
 		return err
 	}
+	if err := r.recordCopy(ctx, store); err != nil {
+		return err
+	}
 	return r.standAlone(ctx, store, identity)
 }
 

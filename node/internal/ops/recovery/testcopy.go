@@ -5,12 +5,31 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
+	"time"
 
+	"signalbox.internal/node/internal/ops/testcopy"
 	"signalbox.internal/node/internal/platform/datadir"
 	"signalbox.internal/node/internal/platform/oauth"
 	"signalbox.internal/node/internal/platform/security"
 	"signalbox.internal/node/internal/storage/durable"
+	"signalbox.internal/odb"
 )
+
+// recordCopy stores whether the cluster is a test copy. Like pause, it is not part of fill.
+func (r *restorer) recordCopy(ctx context.Context, store stoppedStore) error {
+	if r.cfg.ReplaceCluster {
+		return testcopy.Record{}.Write(ctx, store)
+	}
+	record := testcopy.Record{RestoredAt: time.Now().UnixMilli()}
+	snap, err := store.Load(ctx)
+	if snap != nil {
+		original := odb.MonitoringOf(snap)
+		record.ConsoleURL, record.AlertName = original.ConsoleURL, original.AlertName
+	} else if err != nil {
+		return err
+	}
+	return record.Write(ctx, store)
+}
 
 // detachGrants takes the original's OAuth 2 refresh tokens from a test copy. Like pause, it is not part of fill.
 func (r *restorer) detachGrants(ctx context.Context, store stoppedStore) error {

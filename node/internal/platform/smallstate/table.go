@@ -16,6 +16,8 @@ var (
 	LastBackup = mark(Declaration{Name: "last_backup", Owner: "ops/recovery", Restore: Replaced})
 	// RestoredBackup is the time of the backup that was restored last, in RFC 3339 format.
 	RestoredBackup = mark(Declaration{Name: "restored_backup", Owner: "ops/recovery", Restore: Replaced})
+	// TestCopy says whether the last restore has created a test copy, and which settings of alerts it has from its original.
+	TestCopy = mark(Declaration{Name: "test_copy", Owner: "ops/testcopy", Restore: Replaced})
 	// RollingRestart is the progress of the latest rolling restart.
 	RollingRestart = chunked(sumLayout, Declaration{Name: "rolling_restart", Owner: "ops/rolling", Restore: Cleared})
 	// ClusterUpgrade is the progress of the latest remote upgrade.

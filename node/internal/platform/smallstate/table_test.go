@@ -13,7 +13,7 @@ func TestStoredNames(t *testing.T) {
 	for kind, names := range map[smallstate.Kind]string{
 		smallstate.KindMark: "alerts,backup_*,backups_restored,cluster_upgrade,credentials_sealed,defaults_adopted,feature2_*,features_*,fork_*," +
 			"key_replacement,key_rotation,last_backup,lost_accounts,lost_changes,once_retained_since,redis_in_sync_*,restored_backup," +
-			"retention,rolling_restart,rolling_restart_abort,schedule,schedule_asked,superseded_keys,upgrade_*,workflow_names_*",
+			"retention,rolling_restart,rolling_restart_abort,schedule,schedule_asked,superseded_keys,test_copy,upgrade_*,workflow_names_*",
 		smallstate.KindCursor: "access/accounts,access/provisioning,access/spent,access/tokens,acme,arrival/*,channel-controls,channel/*," +
 			"cluster-pause,delivered-messages,integration/activity,integration/ages,integration/input,integration/memory/*,integration/mirror," +
 			"integration/position/*,integration/progress/*,integration/writes/*,oauth/*,original-tokens,origins,pinned-settings,purges,rejoin/merged," +

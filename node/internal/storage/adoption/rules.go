@@ -9,6 +9,7 @@ import (
 	"github.com/tidwall/gjson"
 
 	"signalbox.internal/odb"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/timetable"
 )
 
@@ -21,6 +22,8 @@ type Setting struct {
 	Safe       string // the JSON value that ends the risk; empty if only the user knows it
 	Pinned     bool   // it may stay; otherwise, the definition breaks a rule
 	Other      string // the channel that has the same address
+
+	Cause *message.Cause // of Reason, if the catalog has it
 
 	Integrations []string         // those that it concerns; Definition is then the service of the first
 	Further      []odb.Definition // the services of the others, for which a decision also holds
@@ -119,7 +122,7 @@ func brokenRules(in configuration) (all []Setting) {
 		all = append(all, rulesBrokenBy(d, in.clustered)...)
 	}
 	all = slices.DeleteFunc(all, func(s Setting) bool { return isPinnedLater(s, in.snap) })
-	return append(all, storedConflicts(in.snap)...)
+	return slices.Concat(all, storedConflicts(in.snap), storedWithoutSender(in.snap))
 }
 
 // isPinnedLater reports whether the migration will make the choice that a rule asks for.
@@ -132,7 +135,7 @@ func brokenBy(changes []odb.Change, in configuration) (all []Setting) {
 	for _, c := range changes {
 		all = append(all, rulesBrokenBy(writtenBy(c), in.clustered)...)
 	}
-	return append(all, newConflicts(in.snap, changes)...)
+	return slices.Concat(all, newConflicts(in.snap, changes), newWithoutSender(in.snap, changes))
 }
 
 // writtenBy returns the definition after a change. Its spec is nil if the change has none.
@@ -142,5 +145,5 @@ func writtenBy(c odb.Change) odb.Definition {
 
 // fault returns the validation error of a broken rule.
 func (s Setting) fault() odb.Fault {
-	return odb.Fault{Pointer: "/" + strings.ReplaceAll(s.Field, ".", "/"), Code: s.Code, Message: s.Definition.Key() + ": " + s.Reason}
+	return odb.Fault{Pointer: "/" + strings.ReplaceAll(s.Field, ".", "/"), Code: s.Code, Message: s.Definition.Key() + ": " + s.Reason, Cause: s.Cause}
 }

@@ -1,0 +1,83 @@
+package wording
+
+import (
+	"slices"
+	"strings"
+
+	"signalbox.internal/odb/message"
+	"signalbox.internal/odb/textlimit"
+)
+
+// maxParam limits a parameter, in bytes.
+const maxParam = 150
+
+// A parameter reaches a notification only if it is listed here, so that a new one is hidden by default.
+var (
+	// names come from the configuration, or are the names of fields. They tell one cause from another.
+	names = []string{"column", "connection", "element", "field", "fields", "host", "list", "missing", "security", "service", "table", "target"}
+	// settings come from the configuration too.
+	settings = []string{"assumed", "at", "by", "format", "function", "kind", "max_wait", "response", "scopes", "targets", "type", "workflow", "zone"}
+	// numbers must consist of digits.
+	numbers = []string{"count", "expected", "limit", "line", "minimum", "places", "port", "rows", "status"}
+	// exceptions are given as CODE.PARAMETER.
+	exceptions = map[string]bool{
+		"cluster_paused.name":            true,
+		"dictionary_empty.name":          true,
+		"dictionary_empty.source":        true,
+		"field_renamed.name":             true,
+		"hl7_rejected.code":              true,
+		"list_missing.path":              true,
+		"list_renamed.path":              true,
+		"not_listed.values":              true,
+		"output_column_missing.field":    false, // it comes from the record
+		"possible_gap.from":              true,
+		"possible_gap.to":                true,
+		"segment_ambiguous.each":         true,
+		"segment_ambiguous.name":         true,
+		"segment_missing.each":           true,
+		"unique_index_missing.key":       true,
+		"unique_index_missing.statement": true,
+	}
+	// places precede a sentence that does not name them.
+	places = []string{"connection", "table", "column", "field", "status"}
+)
+
+// Params returns the parameters of a cause that are no content.
+func Params(c *message.Cause) map[string]string {
+	params := map[string]string{}
+	for name, value := range c.Params {
+		allowed, isException := exceptions[c.Code+"."+name]
+		if !isException {
+			isNumber := slices.Contains(numbers, name) && strings.Trim(value, "0123456789.,-") == ""
+			allowed = isNumber || slices.Contains(names, name) || slices.Contains(settings, name)
+		}
+		if allowed {
+			params[name] = textlimit.Bytes(strings.ToValidUTF8(value, "?"), maxParam)
+		}
+	}
+	return params
+}
+
+// Names returns the values of the parameters that tell causes with one code apart.
+func Names(params map[string]string) (values []string) {
+	for _, name := range names {
+		values = append(values, params[name])
+	}
+	return values
+}
+
+// Cause returns the text of a key for the result of [Params]. It starts with the connection, table and field, unless
+// the sentence names them.
+func (l Language) Cause(key string, params map[string]string) string {
+	template := l.template(key)
+	var where []string
+	for _, name := range places {
+		if params[name] != "" && !strings.Contains(template, "{"+name+"}") {
+			where = append(where, l.Text("place."+name, "name", params[name]))
+		}
+	}
+	if template == "" || len(where) == 0 {
+		return fill(template, params)
+	}
+	return strings.Join(where, ", ") + ": " + fill(template, params)
+}
