@@ -124,7 +124,7 @@ func alertedRecords(s alertedSite, db database) {
 	s.exec(db, "CREATE TABLE stock (sku integer UNIQUE, qty integer CHECK (qty >= 0))")
 	s.deployStock("stock", "upsert")
 	s.drop("MARKED.csv", stockFile("1,1 "+strings.Repeat("2,MARKED ", 25)+"3,1"))
-	s.mailedItem(todoapi.KindRejectedRecords, "stock: 25 abgelehnte Datensätze", "Ursache: qty: …", "Was zu tun ist: ", "Integration: stock")
+	s.mailedItem(todoapi.KindRejectedRecords, "stock: 25 abgelehnte Datensätze", "Ursache: qty: Der Wert ist keine", "Was zu tun ist: ", "Integration: stock")
 	s.drop("b.csv", stockFile("1,1 4,-1"))
 	s.mailedItem(todoapi.KindRejectedRecords, "stock: 26 abgelehnte Datensätze", "Neue Ursache: ", "Regel der Tabelle")
 }
@@ -150,7 +150,9 @@ func alertedInput(s alertedSite, db database) {
 }
 
 func alertedQueue(s alertedSite, _ database) {
-	s.serve("api", "", func(w http.ResponseWriter, _ *http.Request) { http.Error(w, alertedContent, http.StatusUnprocessableEntity) })
+	s.serve("api", "", func(w http.ResponseWriter, _ *http.Request) {
+		http.Error(w, alertedContent, http.StatusUnprocessableEntity)
+	})
 	s.deploy("approval", "connection: api", "connection: api\n    queue: true\n    on_reject: stop")
 	s.Do(http.MethodPost, "/orders", `{"id":"MARKED","total":1}`, "Content-Type", "application/json")
 	s.mailedItem(todoapi.KindFailedMessages, "orders → api: 1 fehlgeschlagene Nachricht", "Verbindung api")

@@ -1,6 +1,7 @@
 package wording
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
@@ -42,6 +43,9 @@ var (
 	places = []string{"connection", "table", "column", "field", "status"}
 )
 
+// valueAsSubject matches a value that a noun can replace without changing the sentence's grammar.
+var valueAsSubject = regexp.MustCompile(`^(\{field\}: )?\{value\} `)
+
 // Params returns the parameters of a cause that are no content.
 func Params(c *message.Cause) map[string]string {
 	params := map[string]string{}
@@ -70,14 +74,19 @@ func Names(params map[string]string) (values []string) {
 // the sentence names them.
 func (l Language) Cause(key string, params map[string]string) string {
 	template := l.template(key)
+	if template == "" {
+		return ""
+	}
+	template = valueAsSubject.ReplaceAllString(template, "${1}"+l.Text("value")+" ")
+	sentence := strings.TrimSuffix(fill(template, params), ".") + "."
 	var where []string
 	for _, name := range places {
 		if params[name] != "" && !strings.Contains(template, "{"+name+"}") {
 			where = append(where, l.Text("place."+name, "name", params[name]))
 		}
 	}
-	if template == "" || len(where) == 0 {
-		return fill(template, params)
+	if len(where) == 0 {
+		return sentence
 	}
-	return strings.Join(where, ", ") + ": " + fill(template, params)
+	return strings.Join(where, ", ") + ": " + sentence
 }

@@ -65,11 +65,12 @@ func (l Language) Text(key string, pairs ...string) string {
 func (l Language) template(key string) string { return catalog()[key][cmp.Or(l, English)] }
 
 func fill(template string, params map[string]string) string {
-	shortened := dangling.ReplaceAllString(placeholder.ReplaceAllStringFunc(template, func(hole string) string {
+	elided := placeholder.ReplaceAllStringFunc(template, func(hole string) string {
 		if params[strings.Trim(hole, "{}")] == "" {
 			return "…"
 		}
 		return hole
-	}), "$2")
+	})
+	shortened := dangling.ReplaceAllString(strings.ReplaceAll(elided, "……", "…"), "$2")
 	return placeholder.ReplaceAllStringFunc(shortened, func(hole string) string { return params[strings.Trim(hole, "{}")] })
 }
