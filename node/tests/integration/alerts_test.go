@@ -33,7 +33,8 @@ const alertedServices = `import { service, ServiceError, workflow } from "@signa
 export const book = service({ name: "book", handle(ctx, input: any) { throw new ServiceError("no." + input.id, "no " + input.id, 422); } });
 export const call = service({ name: "call", handle(ctx) { ctx.conn.sql("db").query("SELECT * FROM MARKED"); } });
 export const pay = service({ name: "pay", handle(ctx, input: any) { ctx.once(input.id, () => { throw new ServiceError("late", input.id, 504); }); } });
-export const buy = workflow({ name: "buy", id: (order: any) => order.id, run(w, order: any) { throw new ServiceError("sold", order.id, 409); } });
+export const buy = workflow({ name: "buy", id: (order: any) => order.id, run(w, order: any) { w.fail(order.id); } });
+export const load = workflow({ name: "load", id: (order: any) => order.id, run(w, order: any) { w.step("call", call, order, { attempts: 1 }); } });
 export const ship = workflow({ name: "ship", id: (order: any) => order.id, run(w, order: any) { throw new TypeError(order.id); } });`
 
 // alertedSite has a German mail notifier, and an English webhook of each format.
@@ -129,10 +130,13 @@ func alertedRecords(s alertedSite, db database) {
 	s.mailedItem(todoapi.KindRejectedRecords, "stock: 26 abgelehnte Datensätze", "Neue Ursache: ", "Regel der Tabelle")
 }
 
-func alertedTable(s alertedSite, _ database) {
+func alertedTable(s alertedSite, db database) {
 	s.deployStock("absent", "upsert")
 	s.drop("MARKED.csv", stockFile("1,1"))
-	s.mailedItem(todoapi.KindFailedMessages, "absent: 1 fehlgeschlagene Nachricht", "Tabelle")
+	s.mailedItem(todoapi.KindFailedMessages, "absent: 1 fehlgeschlagene Nachricht", "Verbindung db: ", "Tabelle")
+	s.exec(db, "CREATE TABLE absent (sku integer UNIQUE)")
+	s.drop("b.csv", stockFile("2,1"))
+	s.mailedItem(todoapi.KindFailedMessages, "absent: ", "Neue Ursache: ", "Spalte")
 }
 
 func alertedRemoval(s alertedSite, db database) {
@@ -180,6 +184,8 @@ func alertedJob(s alertedSite, _ database) {
 func alertedRuns(s alertedSite, _ database) {
 	s.callService("buy", "")
 	s.callService("ship", "")
+	s.callService("load", "")
+	s.mailedItem(todoapi.KindParkedRun, "load: 1 angehaltener Lauf", "Verbindung db: ", "Tabelle")
 	s.mailedItem(todoapi.KindFailedRuns, "buy: 1 fehlgeschlagener Lauf", "Ursache: ")
 	s.mailedItem(todoapi.KindParkedRun, "ship: 1 angehaltener Lauf", "Ursache: Fehler im Code")
 }

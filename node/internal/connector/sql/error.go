@@ -95,6 +95,8 @@ func (s *link) causeOf(err error) *base.Cause {
 	switch {
 	case f.denied:
 		return base.NewCause(base.CauseCredentialsRejected)
+	case sqliteSchemaCause(err) != nil:
+		return sqliteSchemaCause(err)
 	case isSQLiteLocked(err):
 		return base.NewCause(base.CauseDatabaseUnavailable)
 	case !fromDB:

@@ -1,6 +1,7 @@
 package health
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -109,6 +110,7 @@ func (e *evaluation) channelDown(name string, all []consumer.Observation) (obser
 		statuses = append(statuses, c.ChannelStatus)
 		if c.Failure != "" {
 			failedOn, reasons, o.Since = append(failedOn, c.Node), appendNew(reasons, c.Failure), instant.Earliest(o.Since, c.Since)
+			o.Cause = cmp.Or(o.Cause, c.Cause)
 		}
 		for _, stuck := range c.Stuck {
 			reasons = appendNew(reasons, stuck)
