@@ -840,6 +840,8 @@ export interface BackupResults {
   failed_at?: string;
   /** why that run failed */
   error?: string;
+  /** the code of that error's cause, if it is of a known type */
+  error_cause?: string;
 }
 
 /** BackupRun is a scheduled backup or test restore in progress. */

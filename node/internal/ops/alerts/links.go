@@ -87,7 +87,7 @@ func (m *Manager) links(page string) (web, app string) {
 }
 
 func (m *Manager) consoleURL() string {
-	configured := own(odb.MonitoringOf(m.cfg.Snapshot()).ConsoleURL, m.testCopy().ConsoleURL)
+	configured := unlessInherited(odb.MonitoringOf(m.cfg.Snapshot()).ConsoleURL, m.testCopy().ConsoleURL)
 	for _, v := range m.cfg.Nodes.Views() {
 		if v.ID == m.cfg.ID && v.Control != "" {
 			configured = cmp.Or(configured, "https://"+v.Control)

@@ -31,8 +31,8 @@ func (m *Manager) testCopy() testcopy.Record {
 	return m.state.TestCopy
 }
 
-// own returns a setting, unless a test copy has it from its original.
-func own(value, original string) string {
+// unlessInherited returns a setting, unless a test copy has it from its original.
+func unlessInherited(value, original string) string {
 	if value == original {
 		return ""
 	}
@@ -46,7 +46,7 @@ func (m *Manager) clusterName(language wording.Language) string {
 	if record.IsCopy() {
 		name = language.Text("copy", "name", name)
 	}
-	return cmp.Or(own(odb.MonitoringOf(m.cfg.Snapshot()).AlertName, record.AlertName), name)
+	return cmp.Or(unlessInherited(odb.MonitoringOf(m.cfg.Snapshot()).AlertName, record.AlertName), name)
 }
 
 // publicID returns the ID of an incident in notifications. That of the original's incident would let a test copy close

@@ -10,7 +10,7 @@ import (
 
 // Record describes the last restore. The zero value is that of a cluster that is no test copy.
 type Record struct {
-	RestoredAt int64 `json:"restored_at,omitempty"` // in Unix milliseconds
+	RestoredAt int64 `json:"restored_at"` // in Unix milliseconds
 
 	// The original's values of the monitoring definition. A different value is the copy's own.
 	ConsoleURL string `json:"console_url,omitempty"`
