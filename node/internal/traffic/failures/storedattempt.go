@@ -135,9 +135,8 @@ func (f *Manager) resendLocked(ctx context.Context, t *messagelog.Entry, req act
 		f.cfg.Log.WarnContext(ctx, "cannot record outcome of resent message", "cid", out.CID, "error", err)
 	}
 	if err == nil && out.Outcome == messageapi.OutcomeDone {
-		if warning := f.repairRun(ctx, t, req.By, out.CID); warning != "" {
-			out.Warning = strings.Join(append(r.warnings, warning), "; ")
-		}
+		r.warnings.Add(f.repairRun(ctx, t, req.By, out.CID))
+		out.SetWarnings(r.warnings)
 	}
 	return err
 }
