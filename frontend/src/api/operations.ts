@@ -1362,7 +1362,7 @@ export const readRegisters = /* @__PURE__ */ operation<{
 /** Merge a draft of an integration with the changes that were saved since it was opened. Nothing is written. */
 export const rebaseDraft = /* @__PURE__ */ operation<{
   body: IntegrationRebaseRequest
-}, IntegrationRebased>('POST', '/integration-editor/rebase')
+}, IntegrationRebased>('POST', '/integration-editor/rebase', { readOnly: true })
 
 /** Record that an operation did not happen, and resend its messages, which run it again. Returns 409 if it was already decided. */
 export const releaseOnce = /* @__PURE__ */ operation<{

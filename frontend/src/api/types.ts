@@ -6892,6 +6892,8 @@ export interface IntegrationSaved {
   consequences?: Notice[];
   /** the warnings that have a cause */
   notices?: Notice[];
+  /** the warnings that concern the model, with their locations and codes */
+  problems?: IntegrationProblem[];
 }
 
 /** HistoryEntry is a revision that changed an integration's package, channel, job or queues. */

@@ -128,7 +128,10 @@ func (a *app) undoIntegration(ctx context.Context, c *client.Client, in wire.Nam
 	case out.Deletes:
 		a.Err.Line("revision %d created the integration, so undoing it deletes the integration", out.Version.Revision)
 		return a.deleteIntegration(ctx, c, in.Name, integrationapi.DeleteRequest{DryRun: in.Body.DryRun, Reason: in.Body.Reason}, yes)
-	case in.Body.DryRun, out.Plan != nil && len(out.Plan.Changes) == 0:
+	case out.Plan != nil:
+		a.StateConsequences(out.Plan.Consequences, slices.Concat(out.Plan.Warnings, out.Plan.Backlog)...)
+	}
+	if in.Body.DryRun || out.Plan != nil && len(out.Plan.Changes) == 0 {
 		return a.Show(out, func(o *screen.Screen) { showUndo(o, out, in.Body.Restore) })
 	}
 	showUndo(a.Err, out, in.Body.Restore)

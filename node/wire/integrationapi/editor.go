@@ -226,4 +226,6 @@ type Saved struct {
 
 	Consequences []base.Notice `json:"consequences,omitempty" jsonschema:"what the change does to callers, partners and stored data; a review should confirm each"`
 	Notices      []base.Notice `json:"notices,omitempty" jsonschema:"the warnings that have a cause"`
+
+	Problems []model.Problem `json:"problems,omitempty" jsonschema:"the warnings that concern the model, with their locations and codes"`
 }

@@ -4,21 +4,24 @@ import { keepPreviousData, useMutation, useQuery, useQueryClient } from '@tansta
 import { type ReactNode, useMemo, useState } from 'react'
 import * as api from '../../api/operations'
 import { confirmed } from '../../api/role'
-import type { Cluster, IntegrationAnswers, IntegrationModel, IntegrationSaved, IntegrationUndone } from '../../api/types'
+import type { Cluster, IntegrationAnswers, IntegrationModel, IntegrationProblem, IntegrationSaved, IntegrationUndone } from '../../api/types'
+import { Consequences } from '../../shared/changes/Consequences'
 import { IntegrationChanges } from '../../shared/changes/IntegrationChanges'
 import { Warnings } from '../../shared/changes/Warnings'
 import { RehearsalBox } from '../../shared/rehearsal/RehearsalBox'
 import { useRehearsal } from '../../shared/rehearsal/useRehearsal'
 import { href } from '../../shared/router/router'
+import { Explained } from '../../shared/ui/Cause'
 import { Confirm } from '../../shared/ui/Confirm'
+import { useConfirmations, warningsOf } from '../../shared/ui/confirmations'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { labelOfID } from '../../shared/ui/kinds'
 import { notify } from '../../shared/ui/notice'
-import { readable } from '../../shared/ui/readable'
 import { Failed, Shown } from '../../shared/ui/states'
 import { t } from '../../text'
 import { Conflicts } from './Conflicts'
 import { Delete } from './Delete'
+import { problemText } from './editor/context'
 import { type UndoChoice, VersionLine } from './History'
 
 interface Props {
@@ -39,6 +42,8 @@ export function Undo({ cluster, name, choice, onClose }: Props): ReactNode {
     queryFn: ({ signal }) => api.undoIntegration(cluster.id, { name, body: { ...choice, revision, answers, dry_run: true } }, { signal }),
   })
   const { version, plan, deletes, conflicts = [] } = review.data ?? {}
+  const strands = !!plan?.backlog.length
+  const confirmations = useConfirmations(strands ? [] : plan?.consequences)
   if (version && revision === undefined) setRevision(version.revision)
   const undoing = useMutation({
     mutationFn: () => api.undoIntegration(cluster.id, { name, body: { ...choice, revision, answers, reason, base: plan?.base } }, { headers: confirmed(cluster) }),
@@ -52,7 +57,8 @@ export function Undo({ cluster, name, choice, onClose }: Props): ReactNode {
     onError: () => review.refetch(),
   })
   if (deletes) return <Delete cluster={cluster} name={name} note={t('undo.deletes')} onClose={onClose} />
-  const isReady = !!plan && plan.changes.length > 0 && plan.backlog.length === 0 && review.isSuccess && !review.isFetching
+  const isCurrent = review.isSuccess && !review.isFetching
+  const isReady = isCurrent && !!plan?.changes.length && !strands && confirmations.complete
   const words = ['integrations', 'undo', name, ...(revision ? [String(revision)] : []), ...(choice.restore ? ['--restore'] : []), ...flagsOf(answers)]
   return (
     <Confirm
@@ -62,6 +68,7 @@ export function Undo({ cluster, name, choice, onClose }: Props): ReactNode {
       <Shown of={review}>{(undone) => <Subject cluster={cluster} of={undone} restores={!!choice.restore} />}</Shown>
       {conflicts.length > 0 && <div className="box warn" role="status">{t('undo.conflicts', { n: conflicts.length })}</div>}
       <Conflicts of={conflicts} proposed={t('undo.earlier')} answers={answers} onChange={setAnswers} />
+      <Consequences of={confirmations} />
       {plan && <Plan of={plan} model={review.data?.model} />}
       {review.data && <Rehearsal cluster={cluster} of={review.data} />}
       <TextInput mt="md" label={t('builder.save.reason')} maxLength={500} value={reason} onChange={(event) => setReason(event.currentTarget.value)} />
@@ -96,29 +103,34 @@ function Rehearsal({ cluster, of: { model, plan } }: { cluster: Cluster; of: Int
   return proposal && <RehearsalBox cluster={cluster} of={rehearsing} collapsible />
 }
 
-/** Replaces the location with which a warning about the model starts by the names of its part and field. */
-function located(warning: string, model: IntegrationModel | undefined): string {
-  const [location, list, index, field] = /^(source|steps|targets)(?:\.(\d+))?(?:\.fields\.(\d+))?[\w.]*: /.exec(warning) ?? []
-  if (!location) return warning
+/** A warning about the model, after the names of its part and field. */
+function located(problem: IntegrationProblem, model: IntegrationModel | undefined): string {
+  const [list, index, member, field] = problem.at.split('.')
   const target = list === 'targets' ? model?.targets[Number(index)] : undefined
-  const name = target?.fields?.[Number(field)]?.to
-  const part = list === 'steps' ? `${t('parts.part.step')} ${Number(index) + 1}` : target ? `${t('parts.part.target')} ${target.name}` : t('parts.part.source')
-  return `${[part, name && t('parts.field', { name })].filter(Boolean).join(' › ')}: ${warning.slice(location.length)}`
+  const name = member === 'fields' ? target?.fields?.[Number(field)]?.to : undefined
+  const parts: Record<string, string | undefined> = {
+    source: t('parts.part.source'),
+    steps: index && `${t('parts.part.step')} ${Number(index) + 1}`,
+    targets: target && `${t('parts.part.target')} ${target.name}`,
+  }
+  const place = [parts[list ?? ''], name && t('parts.field', { name })].filter(Boolean).join(' › ')
+  return [place, problemText(problem)].filter(Boolean).join(': ')
 }
 
 function Plan({ of: plan, model }: { of: IntegrationSaved; model: IntegrationModel | undefined }): ReactNode {
-  const { changes, files, integration, backlog, memory } = plan
+  const { changes, files, integration, backlog, memory, problems = [], consequences = [] } = plan
+  const ofModel = new Map(problems.map((one) => [`${one.at}: ${one.message}`, located(one, model)]))
   if (changes.length === 0) return <p role="status"><strong>{t('undo.same')}</strong></p>
   return (
     <>
       {backlog.length > 0 && (
         <div className="box bad" role="alert">
           <strong>{t('undo.strands')}</strong>
-          <ul>{backlog.map((line) => <li key={line}>{readable(line)}</li>)}</ul>
+          <ul>{backlog.map((line) => <li key={line}><Explained cause={consequences.find((one) => one.text === line)?.cause} text={line} /></li>)}</ul>
         </div>
       )}
       {memory && <div className="box warn">{t(memory.effect === 'deleted' || memory.effect === 'restarts' ? `builder.memory.${memory.effect}` : 'undo.memory', { n: memory.keys })}</div>}
-      <Warnings of={plan.warnings.map((one) => located(one, model))} />
+      <Warnings of={warningsOf(plan).map((one) => ofModel.get(one) ?? one)} />
       {integration && <IntegrationChanges diff={integration} files={files} />}
     </>
   )

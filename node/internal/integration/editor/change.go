@@ -23,6 +23,7 @@ type Change struct {
 	Documents []projectapi.Document
 	Edited    []string // manually edited files that it replaces
 	Warnings  []string
+	Problems  []model.Problem // the warnings about the model
 	Queues    []QueueChange
 
 	name, base string
@@ -48,6 +49,7 @@ func (s Stored) Change(in integrationapi.SaveRequest, warnings []model.Problem) 
 	for _, p := range slices.Concat(generated.Problems, warnings) {
 		if p.Warning {
 			c.Warnings = append(c.Warnings, p.At+": "+p.Message)
+			c.Problems = append(c.Problems, p)
 		} else {
 			faults.Report("/model/"+strings.ReplaceAll(p.At, ".", "/"), &message.Notice{Text: p.Message, Cause: p.Cause})
 		}

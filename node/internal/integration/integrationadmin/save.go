@@ -126,7 +126,7 @@ func (s *integrationSave) plan(snap *odb.Snapshot) ([]odb.PlannedChange, error) 
 	out := &s.out
 	out.Revision, out.Changes = snap.Revision(), changeset.ChangesOf(planned)
 	out.Warnings = append([]string{}, slices.Concat(s.change.Warnings, p.Warnings, p.Harms)...)
-	out.Notices = specwarnings.Notices(p.Fields)
+	out.Notices, out.Problems = specwarnings.Notices(p.Fields), s.change.Problems
 	if err := s.review(snap, planned, deleted); err != nil {
 		return nil, err
 	}

@@ -3,7 +3,6 @@ package specwarnings
 import (
 	"cmp"
 	"encoding/json"
-	"fmt"
 	"slices"
 	"strconv"
 	"strings"

@@ -93,7 +93,7 @@ function Plan({ plan }: { plan: IntegrationSaved }) {
   const outcome = preview?.data ? outcomeTexts(preview.data, onInvalidOf(model) === 'fail') : []
   if (preview?.error !== undefined) outcome.push(t('builder.save.fails'))
   const translated = (line: string) => {
-    const problem = preview?.problems.find(({ at, message }) => line === `${at}: ${message}`)
+    const problem = plan.problems?.find(({ at, message }) => line === `${at}: ${message}`)
     if (!problem) return readable(line)
     const [, index, field] = /^targets\.(\d+)(?:\.fields\.(\d+))?/.exec(problem.at) ?? []
     const target = model.targets[Number(index)]
