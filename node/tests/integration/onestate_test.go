@@ -81,6 +81,8 @@ func TestOneState(t *testing.T) {
 	s.sub("HL7 control ID", controlIDInTodo)
 	s.sub("job", repairedJob)
 	s.sub("superseded record", supersededRecord)
+	s.sub("record before a PATCH", recordBeforePatch)
+	s.sub("record of another target", recordOfAnotherTarget)
 	s.sub("declined workflow", declinedWorkflow)
 	s.sub("settled without a result", settledWithoutResult)
 }
@@ -253,6 +255,46 @@ func supersededRecord(s *site) {
 	held := s.tryResend(id, messageapi.Resend{Input: new(`{"sku":"S-2","qty":"9"}`)})
 	s.equal("its correction is held back", held.Held, true)
 	s.hasRows(db, "SELECT qty FROM levels WHERE sku = 'S-2'", "2")
+}
+
+const csvInbox = "{format: csv, channel: {transport: file, connection: %s.inbox, file: {pattern: '*.csv', settle: 0s, every: 100ms}}}"
+
+// staysRejected checks that the integration's only rejected record is not closed. A file closes those that it supersedes
+// before it is done.
+func (s *site) staysRejected() {
+	s.t.Helper()
+	var closed []bool
+	for _, r := range s.rejections() {
+		closed = append(closed, r.Closed != "")
+	}
+	s.equal("whether the records are closed", closed, "[false]")
+}
+
+func recordBeforePatch(s *site) {
+	s.serveOrders("patched")
+	s.useInbox("patches")
+	s.saveYAML(fmt.Sprintf(`{name: patches, source: `+csvInbox+`, targets: [{name: shop, connection: patched, http: {method: PATCH, path: '/orders/{no}'},
+		fields: [{to: params.no, value: no}, {to: json.qty, value: qty, type: integer}]}]}`, "patches"))
+	s.drop("1.csv", "no,qty\nP-1,1\nP-2,0\n")
+	s.done(1, 0, 1)
+	s.drop("2.csv", "no,qty\nP-2,2\n")
+	s.done(1, 0, 0)
+	s.staysRejected()
+}
+
+func recordOfAnotherTarget(s *site) {
+	s.serveOrders("north")
+	s.serveOrders("south")
+	s.useInbox("regions")
+	const put = "http: {method: PUT, path: '/orders/{no}'}, fields: [{to: params.no, value: no}, {to: json.qty, value: qty, type: integer}]"
+	s.saveYAML(fmt.Sprintf(`{name: regions, source: `+csvInbox+`, targets: [
+		{name: north, connection: north, when: {field: region, is: not_equal, value: south}, %s},
+		{name: south, connection: south, when: {field: region, is: not_equal, value: north}, %s}]}`, "regions", put, put))
+	s.drop("1.csv", "no,region,qty\nR-1,north,1\nR-2,north,0\n")
+	s.done(1, 0, 1)
+	s.drop("2.csv", "no,region,qty\nR-2,south,2\n")
+	s.done(1, 0, 0)
+	s.staysRejected()
 }
 
 func declinedWorkflow(s *site) {

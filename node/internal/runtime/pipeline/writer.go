@@ -73,6 +73,8 @@ type RequestWriter struct {
 type Resource struct {
 	Name  string
 	KeyOf func(result any) (string, error) // "" means that the result names none
+
+	IsReplaced bool // a request sets all of it, as PUT does
 }
 
 // RunWriter collects all results of a run, and delivers them together. Only Start is required.
@@ -120,6 +122,8 @@ type TableWriter struct {
 	// KeyOf returns the key by which a result overwrites an earlier one. Without it, each result adds a row.
 	KeyOf     func(result any) (any, error)
 	KeyFields []string // the fields of a result that form that key
+	// SetsAll reports whether a result sets every mapped column. Without it, none is known to.
+	SetsAll func(result any) bool
 	// Collation returns the letters that the table finds equal in its key, or nil.
 	Collation func(run *Run) (*KeyCollation, error)
 

@@ -163,7 +163,11 @@ func (l *Ledger) logWrites(ctx context.Context, a *attempt, in store.Commit) {
 	written := writes{}
 	for _, table := range in.Written {
 		for i, key := range table.Keys[:min(len(table.Keys), len(table.Lines))] {
-			written.add(keyDigest(table.Table, key), position{a.writeAge(), a.positionOf(lineOf(table.Lines[i])).line})
+			id := keyDigest(table.Table, key)
+			if table.Unproven {
+				id = unprovenKey(id)
+			}
+			written.add(id, position{a.writeAge(), a.positionOf(lineOf(table.Lines[i])).line})
 		}
 	}
 	l.log(ctx, a, written)

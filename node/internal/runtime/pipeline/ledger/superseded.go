@@ -42,6 +42,14 @@ func digestsOf(tables []store.TableKeys) (digests []uint64) {
 	return digests
 }
 
+// unprovenKey returns the key under which the write log also has a partial or unconfirmed write.
+func unprovenKey(key uint64) uint64 { return ^key }
+
+// hasReplaced reports whether the latest input that has written a key is newer than read, and has certainly set all its values.
+func (w writes) hasReplaced(key uint64, read time.Time) bool {
+	return w[key].micros > max(read.UnixMicro(), w[unprovenKey(key)].micros)
+}
+
 // supersedeEarlier ends the failures that a successful attempt has made obsolete.
 func (l *Ledger) supersedeEarlier(ctx context.Context, a *attempt, e *store.End) {
 	isPending := a.watched && a.Counts.Written > 0
@@ -76,7 +84,7 @@ func (l *Ledger) closeSuperseded(ctx context.Context, integration string) error 
 	}
 	err = l.withWrites(ctx, integration, func(log *loadedWrites) {
 		maps.DeleteFunc(records, func(_ string, r *deadletter.Record) bool {
-			return slices.ContainsFunc(r.Overwrites, func(key uint64) bool { return log.writes[key].micros <= r.Read.UnixMicro() })
+			return slices.ContainsFunc(r.Overwrites, func(key uint64) bool { return !log.hasReplaced(key, r.Read) })
 		})
 	})
 	if err != nil || len(records) == 0 {

@@ -94,7 +94,7 @@ func overwritesOf(run *pipeline.Run, item *pipeline.Item, meta *pipeline.Meta, o
 		if item.Results == nil && o.RowKeys != nil {
 			results, err = o.RowKeys(run, item.Record, meta)
 		}
-		if err != nil || !o.HasKey() || len(results) == 0 {
+		if err != nil || !o.HasKey() || len(results) == 0 || sharesKeys(o, outlets) {
 			return nil
 		}
 		unrejected := &pipeline.Item{Line: item.Line, Results: make([][]any, len(outlets))}
@@ -106,6 +106,13 @@ func overwritesOf(run *pipeline.Run, item *pipeline.Item, meta *pipeline.Meta, o
 		all = append(all, keys.TableKeys)
 	}
 	return all
+}
+
+// sharesKeys reports whether the write log cannot tell a target's keys from those of another; see [tableOf].
+func sharesKeys(o *outlet, outlets []*outlet) bool {
+	return slices.ContainsFunc(outlets, func(other *outlet) bool {
+		return other.index != o.index && other.MayOverwrite() && tableOf(other) == tableOf(o)
+	})
 }
 
 // replacesEarlierRuns returns [store.End.Replaces] for a successful attempt.

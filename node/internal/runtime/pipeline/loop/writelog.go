@@ -141,7 +141,28 @@ func (w *writeLog) add(o *outlet, items []*pipeline.Item) error {
 	}
 	keys, err := keysOf(o, items)
 	w.report(keys.TableKeys)
+	if err != nil || !o.HasKey() {
+		return err
+	}
+	unproven, err := keysOf(o, filtered(items, func(item *pipeline.Item) bool { return !o.hasReplaced(item) }))
+	if len(unproven.Keys) > 0 {
+		unproven.Unproven = true
+		w.report(unproven.TableKeys)
+	}
 	return err
+}
+
+// hasReplaced reports whether the write of an item has certainly set all that an earlier record with its keys would.
+// The target must have a key.
+func (o *outlet) hasReplaced(item *pipeline.Item) bool {
+	switch table := o.Writer.Table; {
+	case item.Doubtful&o.bit() != 0:
+		return false
+	case table == nil:
+		return o.Resource().IsReplaced
+	default:
+		return table.SetsAll != nil && !slices.ContainsFunc(item.ResultsOf(o.index), func(result any) bool { return !table.SetsAll(result) })
+	}
 }
 
 func (w *writeLog) report(keys store.TableKeys) {

@@ -239,6 +239,9 @@ type TableKeys struct {
 	Keys   []string
 	Lines  []int
 	Claims [][]int // for the keys of the step changed: those of each one's record
+
+	// Unproven marks written keys whose write was partial or not confirmed, and so supersedes no rejected record.
+	Unproven bool `json:",omitzero"`
 }
 
 // Outdated lists the keys that later input has written.

@@ -52,7 +52,7 @@ func New(options Options) pipeline.Writer {
 		return t.Sender(run, t.Method, func(result any, key string) (any, error) { return t.send(run, value.AsObject(result), key) }), nil
 	}}
 	if strings.EqualFold(t.Method, http.MethodPut) || strings.EqualFold(t.Method, http.MethodPatch) {
-		requests.Resource = &pipeline.Resource{Name: t.Path, KeyOf: t.resourceOf}
+		requests.Resource = &pipeline.Resource{Name: t.Path, KeyOf: t.resourceOf, IsReplaced: strings.EqualFold(t.Method, http.MethodPut)}
 	}
 	intent := t.Intent("http", value.Of("method", t.Method, "path", t.Path, "media_type", t.MediaType))
 	writer := pipeline.Writer{Request: requests, Check: t.check, Intent: intent}

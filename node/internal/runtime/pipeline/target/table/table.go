@@ -63,6 +63,7 @@ func New(options Options) pipeline.Writer {
 	if t.Mode != Insert {
 		table.KeyFields, table.Collation = t.Key, t.collation
 		table.KeyOf = func(result any) (any, error) { return t.keyOf(result), nil }
+		table.SetsAll = func(result any) bool { return t.Mode == Replace || len(omittedIn([]any{result}, t.omissible)) == 0 }
 		writer.Check = func(_ *pipeline.Run, result any) error { return t.checkKey(t.keyHolder(result)) }
 	}
 	if t.Mode == Replace {
