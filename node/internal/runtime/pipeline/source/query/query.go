@@ -31,7 +31,8 @@ func New(options Options) pipeline.Source {
 		}
 		return prefetch.Read(run, rows, options.Notations)
 	}
-	return pipeline.Source{Read: read, Query: &pipeline.Statement{Connection: options.Connection, SQL: options.SQL}, IsCurrent: onlyReads && options.Params == nil}
+	isCurrent := options.Params == nil && catalog.ReadsAllRows(options.SQL)
+	return pipeline.Source{Read: read, Query: &pipeline.Statement{Connection: options.Connection, SQL: options.SQL}, IsCurrent: isCurrent}
 }
 
 func (o Options) rowsAt(run *pipeline.Run, meta *pipeline.Meta) prefetch.Lists {
