@@ -18,20 +18,15 @@ func isRefusal(signal string) bool {
 	}, strings.ToLower(signal))
 }
 
-// isConsent reports whether a signal has a common name for approving.
-func isConsent(signal string) bool {
-	return slices.Contains([]string{"approve", "approved", "freigeben", "freigegeben", "genehmigen", "genehmigt", "ja", "yes"}, strings.ToLower(signal))
-}
-
 // followsDecline reports whether a person's response has caused the error with which the function ends. That is so if it
-// ends directly after a response other than a consent, or calls w.fail after a refusal and steps that have all succeeded.
+// ends directly after a refusal, or calls w.fail after a refusal and steps that have all succeeded. Any other signal can be a
+// consent or report a failure.
 func (r *run) followsDecline(failure *workflowapi.WorkflowError) bool {
 	isDeliberate, isDirect := failure.Code == codeDeliberate, true
 	for _, e := range slices.Backward(r.events[r.Past:]) {
 		switch {
 		case e.Kind == kindWait && e.Ask != "":
-			isOther := e.Ref > 0 && !isConsent(e.Signal)
-			return isRefusal(e.Signal) && (isDeliberate || isDirect) || isOther && isDeliberate && isDirect
+			return isRefusal(e.Signal) && (isDeliberate || isDirect)
 		case e.Kind == kindChildEnd && e.Declined:
 			return (isDeliberate || failure.Code == e.Error.Code) && !r.hasFailedChild()
 		case e.Kind == kindWait, e.Error != nil:

@@ -27,7 +27,7 @@ func TestFollowsDecline(t *testing.T) {
 		"refusal and a thrown error":   {[]*event{wait("Pay?", "rejected")}, declinedCard, true},
 		"refusal and a notification":   {[]*event{wait("Pay?", "rejected"), step(nil)}, deliberate, true},
 		"refusal and a failed step":    {[]*event{wait("Pay?", "rejected"), step(declinedCard)}, deliberate, false},
-		"another name":                 {[]*event{wait("Pay?", "decision")}, deliberate, true},
+		"another name":                 {[]*event{wait("Pay?", "confirmed")}, deliberate, false},
 		"another name and a step":      {[]*event{wait("Pay?", "decision"), step(nil)}, deliberate, false},
 		"consent":                      {[]*event{wait("Pay?", "approved")}, deliberate, false},
 		"timeout":                      {[]*event{wait("Pay?", "")}, deliberate, false},
