@@ -50,7 +50,7 @@ func (n *Node) openMessages(context.Context) error {
 		CheckOriginal: n.outcomes.CheckOriginal,
 		LastWrite:     n.ledger.LastWrite,
 		RestoredAt:    restoredAt,
-		RepairRun:     func(ctx context.Context, r scheduler.Repair) bool { return n.schedule.Repair(ctx, r) },
+		RepairRun:     n.repairRun,
 		Sender: &failures.Sender{
 			Tracer:      n.tracer,
 			Invoker:     mcp.Resender(n.toolCalls(n.invoker)),
@@ -116,4 +116,9 @@ func (n *Node) callThen(ctx context.Context, service, hash string) (then failure
 		return nil, nil, err
 	}
 	return mcp.Resender(n.toolCalls(n.invoker.With(services))), services.Close, nil
+}
+
+// repairRun implements [failures.Config.RepairRun]. The previous release has neither repairs nor dismissed runs.
+func (n *Node) repairRun(ctx context.Context, r scheduler.Repair) bool {
+	return n.requireUpgraded(ctx, "the repair of run "+r.Run) == nil && n.schedule.Repair(ctx, r)
 }
