@@ -10,7 +10,7 @@ export const drafts = {
   'drafts.continue': 'Fortsetzen',
   'drafts.discard': 'Entwurf verwerfen',
   'drafts.new': 'Noch nicht angelegt',
-  'drafts.restored': 'Ihr Entwurf wurde wiederhergestellt. Entwürfe enthalten keine Beispieldaten, keine Werte daraus und keine Geheimnisse; geben Sie diese bei Bedarf erneut an.',
+  'drafts.restored': 'Ihr Entwurf wurde wiederhergestellt. Entwürfe enthalten keine Beispieldaten und keine Geheimnisse, und feste Werte nur bis zum Schließen des Fensters; geben Sie diese bei Bedarf erneut an.',
   'drafts.title': 'Entwürfe auf diesem Computer',
   'drafts.withheld': 'Ersetzen Sie ••• durch den Wert. Der Entwurf hat ihn nicht gespeichert.',
 } satisfies Record<keyof typeof en, Text>

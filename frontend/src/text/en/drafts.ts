@@ -9,7 +9,7 @@ export const drafts = {
   'drafts.continue': 'Continue',
   'drafts.discard': 'Discard draft',
   'drafts.new': 'Not created yet',
-  'drafts.restored': 'Your draft was restored. Drafts do not store samples, values from them or secrets, so provide them again where they are needed.',
+  'drafts.restored': 'Your draft was restored. Drafts do not store samples or secrets, and retain fixed values only until the window is closed. Provide them again where they are needed.',
   'drafts.title': 'Drafts on this computer',
   'drafts.withheld': 'Replace ••• with the value. The draft did not store it.',
 } satisfies Record<string, Text>

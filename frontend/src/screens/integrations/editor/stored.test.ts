@@ -7,7 +7,8 @@ import { listStored, newDraftId } from './stored'
 
 const cluster = { id: 'c', signed_in_as: 'ann' } as Cluster
 const id = newDraftId(cluster, 'a')
-const everything = () => Object.keys(localStorage).map((key) => localStorage.getItem(key)).join()
+const contentOf = (store: Storage) => Object.keys(store).map((key) => store.getItem(key)).join()
+const everything = () => contentOf(localStorage) + contentOf(sessionStorage)
 const plain: IntegrationModel = { version: 1, name: 'orders', source: {}, targets: [{ name: 'db', fields: [{ to: 'id', value: { from: 'id' } }] }] }
 
 function edit(draft: Draft): void {
@@ -15,12 +16,16 @@ function edit(draft: Draft): void {
   editDraft(id, (now) => now)
 }
 
-/** Leaves only what is stored, like a restart. */
-function restart(): void {
-  const stored = Object.keys(localStorage).map((key) => [key, localStorage.getItem(key) ?? ''] as const)
+/** Leaves only what is in some stores. */
+function retainOnly(...stores: Storage[]): void {
+  const stored = stores.flatMap((store) => Object.keys(store).map((key) => [store, key, store.getItem(key) ?? ''] as const))
   setDraft(id, undefined)
-  for (const [key, value] of stored) localStorage.setItem(key, value)
+  for (const [store, key, value] of stored) store.setItem(key, value)
 }
+
+const restart = () => retainOnly(localStorage)
+const reload = () => retainOnly(localStorage, sessionStorage)
+const withConstant = (constant: string) => put(plain, ['targets', 0, 'fields', 0, 'value'], { constant })
 
 afterEach(() => {
   vi.unstubAllGlobals()
@@ -52,13 +57,32 @@ it('stores no sample, no value from it and no secret, and demands the missing va
   ])
 })
 
-it('retains typed values, unless their field is a secret', () => {
+it('retains typed values across a reload, unless their field is a secret', () => {
   const fields = [{ to: 'currency', value: { constant: 'EUR' } }, { to: 'origin', value: { from: 'shop', default: 'Web shop' } }, { to: 'json.api_key', value: { constant: 'PRIVATE' } }]
   const model = { ...plain, targets: [{ name: 'api', fields }] }
   edit({ ...newDraft(model, []), analysis: { model, records: '[{"currency":"EUR"}]', questions: [], lists: [], added: [], removed: [] } })
-  restart()
+  reload()
   restoreDraft(id)
   expect(getDraft(id)?.model.targets[0]?.fields).toEqual([fields[0], fields[1], { to: 'json.api_key', value: { constant: '•••' } }])
+})
+
+it('stores a typed value only for the session, whatever its field is called', () => {
+  edit(newDraft(withConstant('PRIVATE'), []))
+  expect(contentOf(localStorage)).not.toContain('PRIVATE')
+  expect(hasUnsaved()).toBe(true)
+  restart()
+  expect(everything()).not.toContain('PRIVATE')
+  restoreDraft(id)
+  expect(problemsOfDraft(getDraft(id) as Draft).map((one) => one.at)).toEqual(['targets.0.fields.0.value.constant'])
+})
+
+it('prefers the later draft of another window to its own typed values', () => {
+  edit(newDraft(withConstant('EUR'), []))
+  const key = `signalbox.integration.${id}`
+  localStorage.setItem(key, JSON.stringify({ ...JSON.parse(localStorage.getItem(key) ?? '') as object, model: plain, at: '2999-01-01T00:00:00.000Z' }))
+  reload()
+  restoreDraft(id)
+  expect(getDraft(id)?.model.targets).toEqual(plain.targets)
 })
 
 it('lists a draft for its user only, until it is discarded', () => {

@@ -1,4 +1,5 @@
-// Stores drafts of integrations on this machine, without samples, values from them and secrets.
+// Stores drafts of integrations on this machine, without samples, values from them and secrets. Any typed value can be
+// a password, so only the window's session storage has those.
 import * as z from 'zod/mini'
 import { isObject } from '../../../api/pointer'
 import type { Cluster, IntegrationModel, IntegrationOpened } from '../../../api/types'
@@ -10,9 +11,10 @@ import type { Draft } from './draft'
 export const withheld = '•••'
 
 const object = z.record(z.string(), z.unknown())
+/** A model from the server has no empty lists. */
+const modelShape = z.looseObject({ name: z.string(), source: object, steps: z.nullish(z.array(object)), targets: z.nullish(z.array(object)) })
 const shape = z.nullable(z.object({
-  /** A model from the server has no empty lists. */
-  model: z.looseObject({ name: z.string(), source: object, steps: z.nullish(z.array(object)), targets: z.nullish(z.array(object)) }),
+  model: modelShape,
   definitions: z.array(z.object({ kind: z.string(), name: z.string(), spec: object })),
   renames: z.array(z.object({ from: z.string(), to: z.string() })),
   records: z.optional(z.object({ list: z.string() })),
@@ -27,6 +29,27 @@ const shape = z.nullable(z.object({
 }))
 
 const prefix = 'integration.'
+
+/** The model with its typed values. It belongs to the stored draft that has the same time. */
+const sessionShape = z.object({ model: modelShape, at: z.string() })
+const sessionKey = (id: string): string => `signalbox.${prefix}${id}`
+
+function writeSession(id: string, value: unknown): void {
+  try {
+    sessionStorage.removeItem(sessionKey(id))
+    if (value !== undefined) sessionStorage.setItem(sessionKey(id), JSON.stringify(value))
+  } catch {
+    // The stored draft has markers instead, and closing asks first.
+  }
+}
+
+function readSession(id: string): z.infer<typeof sessionShape> | undefined {
+  try {
+    return sessionShape.safeParse(JSON.parse(sessionStorage.getItem(sessionKey(id)) ?? 'null')).data
+  } catch {
+    return undefined
+  }
+}
 
 /** The ID of the draft of a saved integration. */
 export const draftId = (cluster: Cluster, name: string): string => JSON.stringify([cluster.id, cluster.signed_in_as, name])
@@ -45,24 +68,33 @@ const secretName = /passw|passphrase|secret|token|credential|authoriz|api.?key|k
 /** A shorter value, such as a currency, is a code and reveals nothing of a sample. */
 const minCopied = 4
 
-/** `names` are those of the fields and parameters around a value, and `data` is the text of the samples. */
-function isConfidential(value: unknown, path: string[], names: string[], data: string): boolean {
+/** Decides on a constant, default or compared value. `names` are its path, and the fields and parameters around it. */
+type LiteralRule = (value: string, names: string[]) => boolean
+
+const everyLiteral: LiteralRule = () => true
+
+/** Selects the values that come from a sample or belong to a secret field. */
+function suspectLiterals({ analysis, model }: Draft): LiteralRule {
+  const data = [analysis?.records, model.sample, ...(model.targets ?? []).flatMap((one) => [one.example, one.response_example])].join('\n')
+  const isCopied = (value: string) => value.length >= minCopied && [value, JSON.stringify(value).slice(1, -1)].some((text) => data.includes(text))
+  return (value, names) => isCopied(value) || names.some((name) => secretName.test(name))
+}
+
+function isConfidential(value: unknown, path: string[], names: string[], rule: LiteralRule): boolean {
   if (path.join('.') === 'source.job.payload') return true
   if (typeof value !== 'string' || value === '') return false
   if (embedsSecret(value) || isAuthorization(value)) return true
   const key = path.findLast((part) => !/^\d+$/.test(part)) ?? ''
   if (path[0] === 'spec' || (path[0] === 'source' && path[1] === 'channel')) return secretKey.test(key)
-  if (!literalKey.test(key)) return key.endsWith('example')
-  const isCopied = value.length >= minCopied && [value, JSON.stringify(value).slice(1, -1)].some((text) => data.includes(text))
-  return isCopied || [...path, ...names].some((name) => secretName.test(name))
+  return literalKey.test(key) ? rule(value, [...path, ...names]) : key.endsWith('example')
 }
 
 type Replace = (value: unknown, path: string[]) => unknown
 
 /** Copies a value, with the result of `replace` in place of each confidential part; undefined omits it. */
-function mapConfidential(whole: unknown, data: string, replace: Replace): unknown {
+function mapConfidential(whole: unknown, rule: LiteralRule, replace: Replace): unknown {
   const copy = (value: unknown, path: string[], names: string[]): unknown => {
-    if (value !== undefined && isConfidential(value, path, names, data)) return replace(value, path)
+    if (value !== undefined && isConfidential(value, path, names, rule)) return replace(value, path)
     if (Array.isArray(value)) return value.map((one, i) => copy(one, [...path, String(i)], names))
     if (!isObject(value)) return value
     const own = [value['to'], value['field'], value['name']].filter((name) => typeof name === 'string')
@@ -71,21 +103,18 @@ function mapConfidential(whole: unknown, data: string, replace: Replace): unknow
   return copy(whole, [], [])
 }
 
-const sampleData = ({ analysis, model }: Draft): string => [analysis?.records, model.sample, ...(model.targets ?? []).flatMap((one) => [one.example, one.response_example])].join('\n')
-
 /** The locations in a model whose values must be entered again. */
 export function withheldAt(value: unknown, path: string[] = []): string[] {
   if (typeof value === 'string') return value.includes(withheld) ? [path.join('.')] : []
   return typeof value === 'object' && value !== null ? Object.entries(value).flatMap(([key, one]) => withheldAt(one, [...path, key])) : []
 }
 
-/** Stores a draft, and reports whether the stored form is complete. */
+/** Stores a draft, and reports whether all of it outlasts the window. */
 export function storeDraft(id: string, draft: Draft): boolean {
   const { model: { sample, ...model }, opened } = draft
   // The cluster's configuration already has the values of the saved integration.
   const saved = new Set<string>()
-  const data = sampleData(draft)
-  mapConfidential(opened?.model, data, (value) => saved.add(JSON.stringify(value)))
+  mapConfidential(opened?.model, everyLiteral, (value) => saved.add(JSON.stringify(value)))
   const savedSample = !!sample && sample === opened?.model.sample
   let complete = !draft.sample && (!sample || savedSample) && !draft.targets.some((part) => part.document)
   const omit = () => { complete = false }
@@ -94,22 +123,25 @@ export function storeDraft(id: string, draft: Draft): boolean {
     omit()
     return path.at(-1)?.endsWith('example') ? undefined : withheld // the fields were already derived from an example
   }
+  const at = new Date().toISOString()
   const stored = write(prefix + id, {
-    model: mapConfidential(model, data, withhold),
-    definitions: draft.definitions.map((one) => mapConfidential(one, data, omit)),
+    model: mapConfidential(model, everyLiteral, withhold),
+    definitions: draft.definitions.map((one) => mapConfidential(one, everyLiteral, omit)),
     renames: draft.renames,
     records: draft.records && { list: draft.records.list },
     base: opened?.base,
     original: opened && !draft.lacksOriginal ? { ...opened.model, sample: opened.model.sample && withheld } : undefined,
     savedSample,
     keysChosen: draft.keysChosen === true,
-    at: new Date().toISOString(),
+    at,
   })
+  if (stored) writeSession(id, { model: mapConfidential(model, suspectLiterals(draft), withhold), at })
   return stored && complete
 }
 
 export function forgetStored(id: string): void {
   write(prefix + id, undefined)
+  writeSession(id, undefined)
 }
 
 type Restored = Pick<Draft, 'model' | 'definitions' | 'opened' | 'renames' | 'records' | 'keysChosen' | 'restored' | 'lacksOriginal'>
@@ -120,7 +152,8 @@ export function readStored(id: string, opened?: IntegrationOpened): Restored | u
   if (!stored) return undefined
   const { model, base, original, savedSample, at, ...rest } = stored
   const withSample = (of: object, has: unknown) => ({ ...of, sample: has ? opened?.model.sample : undefined }) as IntegrationModel
-  const restored = { ...rest, model: withSample(model, savedSample), restored: at }
+  const session = readSession(id) // another window may have stored a later draft
+  const restored = { ...rest, model: withSample(session?.at === at ? session.model : model, savedSample), restored: at }
   if (base === opened?.base) return { ...restored, opened }
   const former = original ? withSample(original, original['sample']) : opened?.model ?? restored.model
   return { ...restored, opened: { edited: [], ...opened, model: former, base: base ?? '' }, lacksOriginal: !original }
