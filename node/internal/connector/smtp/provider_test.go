@@ -71,6 +71,7 @@ func TestRepliesAreAttributed(t *testing.T) {
 		{"DATA", 554, "5.2.252 SendAsDenied", sender},
 		{"MAIL", 530, "5.7.0 Log in first", account},
 		{"RCPT", 554, "5.7.1 Relay access denied", account},
+		{"RCPT", 550, "5.7.64 TenantAttribution", account},
 		{"RCPT", 450, "4.2.1 Peak SMTP relay limit exceeded for customer", quota},
 		{"RCPT", 554, "5.2.2 Submission quota exceeded", quota},
 		{"RCPT", 451, "4.7.650 Access denied, please try again later", quota},
@@ -112,6 +113,21 @@ func TestRepliesAreAttributed(t *testing.T) {
 		case isAccount && c.want != sessions && (health.State != outgoing.Down || !health.Cause.Is(c.want)):
 			t.Errorf("after %q, a health check reports %+v", c.text, health)
 		}
+	}
+}
+
+// Without a connector, Exchange Online accepts its own recipients and rejects the others.
+func TestDeniedRelayRejectsOnlyItsRecipient(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t, mailtest.SMTPOptions{Recipient: func(to string) error {
+		if strings.Contains(to, "example.net") {
+			return mailtest.Reply(550, "5.7.64 TenantAttribution; Relay Access Denied")
+		}
+		return nil
+	}}, nil)
+	result, err := f.try(object{"to": []string{"bob@example.net", "ada@example.org"}})
+	if err != nil || len(f.Received()) != 1 || !strings.Contains(result, "bob@example.net") {
+		t.Errorf("got %s, %v and %d mails, want one mail and the rejection of bob@example.net", result, err, len(f.Received()))
 	}
 }
 

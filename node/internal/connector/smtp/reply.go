@@ -43,7 +43,7 @@ var (
 	enhancedCode = pattern(`^[45]\.\d+\.\d+\b`)
 	aboutMailbox = pattern(`^[45]\.(1\.(1|2|3|6|10)|2\.([1-4]|12[12]))\b`)
 	aboutCount   = pattern(`^[45]\.5\.3\b|too many recipients`)
-	aboutRelay   = pattern(`relay(ing)? (access )?(denied|not (permitted|allowed))|unable to relay`)
+	aboutRelay   = pattern(`^5\.7\.64\b|relay(ing)? (access )?(denied|not (permitted|allowed))|unable to relay`)
 
 	// Google and Microsoft report these limits of the sender with the codes of a mailbox.
 	aboutRelayQuota = pattern(`SMTP relay (sending )?limit|submission ?quota ?exceeded`)
@@ -55,7 +55,7 @@ var (
 		`policy rejection\W+quota|(sender|outgoing|outbound) quota`)
 	aboutSender = pattern(`^5\.(1\.[78]|7\.(2[3467]|60|509|515|800))\b|SendAsDenied|` +
 		`sender (address )?(is )?(rejected|denied|not allowed|verify failed)`)
-	aboutAccount = pattern(`^5\.7\.(57|64|50[1-3]|70[58]|750)\b|OutboundSpam|authentication (is )?required|` +
+	aboutAccount = pattern(`^5\.7\.(57|50[1-3]|70[58]|750)\b|OutboundSpam|authentication (is )?required|` +
 		`invalid credentials for relay|suspended due to abuse|mail sending denied`)
 	aboutHost = pattern(`^5\.7\.(2[58]|506|511|60[6-9]|6[1-4]\d)\b|banned sending IP|client host (rejected|\S+ blocked using)|` +
 		`reputation of the sending IP|not authorized to send e?mail directly`)
