@@ -115,13 +115,18 @@ function Destination(props: Props) {
   )
 }
 
-function TableSettings({ index, target, part, sql }: Props & { sql: IntegrationSQL }) {
+export function TableSettings({ index, target, part, sql }: Props & { sql: IntegrationSQL }) {
   const { draft, edit, set } = useEditing()
   const at = ['targets', index, 'sql']
   const clear = () => {
     set(['targets', index, 'fields'], undefined)
     set([...at, 'key'], undefined)
     set([...at, 'scope'], undefined)
+  }
+  const rename = (table: string) => {
+    set([...at, 'table'], table)
+    // The consent to add a column was for the former table. The new name can be that of another system's table.
+    for (const [i, field] of (target.fields ?? []).entries()) if (field.add_column) set(['targets', index, 'fields', i, 'add_column'], undefined)
   }
   const columns = new Set((target.fields ?? []).map((one) => pathLabel(one.to)))
   const onEmpty = draft.model.source.position ? ['erase', 'retain'] : ['default', 'retain', 'erase']
@@ -131,7 +136,7 @@ function TableSettings({ index, target, part, sql }: Props & { sql: IntegrationS
   }
   return (
     <>
-      {sql.create ? <Text at={[...at, 'table']} label="builder.table" /> : <TableSelect at={at} connection={target.connection ?? ''} onChange={clear} />}
+      {sql.create ? <Text at={[...at, 'table']} label="builder.table" onChange={rename} /> : <TableSelect at={at} connection={target.connection ?? ''} onChange={clear} />}
       {isUntested(sql.driver) && <p className="box warn small">{t('builder.table.untested', { database: choiceLabel('outgoing.driver', sql.driver) })}</p>}
       {!draft.definitions.some((one) => one.name === target.connection) && (sql.create || !isUntested(sql.driver)) && <Check at={[...at, 'create']} label="builder.table.create" />}
       <div className="builder-grid builder-wide">
