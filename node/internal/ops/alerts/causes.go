@@ -71,7 +71,7 @@ func causesOfItem(listed todoapi.TodoItem, failures []todo.Failure) (all []cause
 }
 
 func causeOfFailure(listed todoapi.TodoItem, f todo.Failure) cause {
-	if c, ok := causeOf(f.Cause); ok {
+	if c, ok := causeOf(f.Cause); ok && !f.Cause.Is(base.CauseException) { // exceptions differ by their place
 		return c
 	}
 	switch {
@@ -82,7 +82,7 @@ func causeOfFailure(listed todoapi.TodoItem, f todo.Failure) cause {
 	case wording.Has(errorPrefix + f.Code):
 		return cause{Text: errorPrefix + f.Code}.identified()
 	case f.Code == service.CodeInternal:
-		return cause{Text: "failures.exception"}.identified(f.Place)
+		return cause{Text: causePrefix + base.CauseException}.identified(f.Place)
 	case f.Code != "" || listed.Kind == todoapi.KindRejectedRecords:
 		return cause{Text: "failures.other"}.identified(f.Code, f.Place)
 	}

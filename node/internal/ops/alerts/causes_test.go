@@ -16,6 +16,7 @@ import (
 	"signalbox.internal/node/internal/ops/health"
 	"signalbox.internal/node/internal/ops/testcopy"
 	"signalbox.internal/node/internal/ops/todo"
+	"signalbox.internal/node/service"
 	"signalbox.internal/node/wire/alertapi"
 	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/node/wire/messageapi"
@@ -98,6 +99,21 @@ func TestNewCauseIsANewNotification(t *testing.T) {
 		w.pass(5 * minute)
 		w.expect("hook resolved service/orders")
 	})
+}
+
+func TestExceptionsHaveATextAndDifferByPlace(t *testing.T) {
+	t.Parallel()
+	listed := todoapi.TodoItem{Kind: todoapi.KindFailedMessages}
+	for name, diagnosis := range map[string]*base.Cause{"TypeError": base.NewCause(base.CauseException), "Error": nil} {
+		first := causeOfFailure(listed, todo.Failure{Cause: diagnosis, Code: service.CodeInternal, Place: "orders.ts:3"})
+		other := causeOfFailure(listed, todo.Failure{Cause: diagnosis, Code: service.CodeInternal, Place: "orders.ts:9"})
+		if first.ID == other.ID {
+			t.Errorf("%s: two places have the ID %s, want two causes", name, first.ID)
+		}
+		if !wording.Has(first.Text) {
+			t.Errorf("%s: the catalog has no text %q", name, first.Text)
+		}
+	}
 }
 
 func TestManyCausesDoNotFlood(t *testing.T) {
