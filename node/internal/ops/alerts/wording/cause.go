@@ -22,10 +22,12 @@ var (
 	numbers = []string{"count", "expected", "limit", "line", "minimum", "places", "port", "rows", "status"}
 	// exceptions are given as CODE.PARAMETER.
 	exceptions = map[string]bool{
+		"cell_too_long.field":            false, // it can come from the record
 		"cluster_paused.name":            true,
 		"dictionary_empty.name":          true,
 		"dictionary_empty.source":        true,
 		"field_renamed.name":             true,
+		"formula.field":                  false, // it can come from the record, and be the formula itself
 		"hl7_rejected.code":              true,
 		"list_missing.path":              true,
 		"list_renamed.path":              true,

@@ -24,8 +24,10 @@ func TestCause(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", cause.Code, got, want)
 		}
 	}
-	if got := Params(message.NewCause("output_column_missing", "field", "MARKED")); len(got) > 0 {
-		t.Errorf("got %v, want no field of the record", got)
+	for _, code := range []string{"cell_too_long", "formula", "output_column_missing"} {
+		if got := Params(message.NewCause(code, "field", "MARKED")); len(got) > 0 {
+			t.Errorf("%s: got %v, want no field of the record", code, got)
+		}
 	}
 }
 
