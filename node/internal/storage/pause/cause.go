@@ -7,13 +7,12 @@ import (
 	"signalbox.internal/node/api/base"
 )
 
-// The stored reasons of a cluster's pause. Releases store only these texts, so each form must remain readable.
+// The stored reasons of a cluster's pause. All releases store only these texts, so they must not change.
 const (
 	SalvageReason = "its damaged ODB lost records that prevent repeated work"
 
 	restorePrefix = "it was restored from the backup of "
-	restoreLayout = "2006-01-02 15:04:05 UTC"
-	minutesLayout = "2006-01-02 15:04 UTC" // of releases before 1.1.0
+	restoreLayout = "2006-01-02 15:04 UTC"
 )
 
 // RestoreReason returns the reason of the pause after restoring a backup that was created at the given time.
@@ -28,9 +27,6 @@ func CauseOf(reason string) *base.Cause {
 	}
 	text, isRestore := strings.CutPrefix(reason, restorePrefix)
 	at, err := time.Parse(restoreLayout, text)
-	if err != nil {
-		at, err = time.Parse(minutesLayout, text)
-	}
 	if !isRestore || err != nil {
 		return nil
 	}
