@@ -48,6 +48,10 @@ export const outside = service({ name: "outside", handle: (ctx) => ctx.conn.http
 export const circle = service({ name: "circle", handle(): any { const a: any = {}; a.a = a; return a; } });
 export const huge = service({ name: "huge", handle(): any { throw new ServiceError("big", "x".repeat(100000), 400, { text: "y".repeat(100000) }); } });
 export const badStatus = service({ name: "badStatus", handle(): any { throw new ServiceError("x", "y", 200); } });
+export const lastOfMany = service({ name: "lastOfMany", async handle(ctx): Promise<any> {
+  for (let i = 0; i < 40; i++) { try { await ctx.conn.http("crm").get("/x"); } catch { /* handled */ } }
+  return ctx.conn.http("crm").get("/x");
+} });
 `
 
 const helper = `export interface Named { name: string }
@@ -69,20 +73,21 @@ func TestErrors(t *testing.T) {
 		cause   string // part of the text of the cause
 		stack   string // part of the stack
 	}{
-		"known":     {code: "order.unknown_customer", status: 422, message: "no customer 7", details: `{"id":7}`},
-		"plain":     {code: "x.y", status: 500, message: "z", stack: "at handle (src/errors.ts:9:"},
-		"bug":       {code: "internal", status: 500, message: "the service failed", cause: "TypeError", stack: "at deep (src/helper.ts:4:16)\n    at handle (src/errors.ts:10:"},
-		"custom":    {code: "internal", status: 500, cause: "Custom: mine; caused by TypeError: below", stack: "src/errors.ts:11:"},
-		"text":      {code: "internal", status: 500, cause: `thrown value "just a text"`},
-		"object":    {code: "internal", status: 500, cause: `thrown value {"a":1}`},
-		"nothing":   {code: "internal", status: 500, cause: `thrown value undefined`},
-		"later":     {code: "later.failed", status: 409, message: "later"},
-		"laterBug":  {code: "internal", status: 500, cause: "TypeError", stack: "at deep (src/helper.ts:4:16)"},
-		"nested":    {code: "order.unknown_customer", status: 422, message: "no customer 7", details: `{"id":7}`},
-		"absent":    {code: "service_not_found", status: 404},
-		"outside":   {code: "outgoing_failed", status: 502, message: "the far side is away", details: `{"connection":"crm"}`, cause: "dial tcp: refused", stack: "at handle (src/errors.ts:31:"},
-		"circle":    {code: "internal", status: 500, cause: "TypeError"},
-		"badStatus": {code: "internal", status: 500, cause: "the status 200 is not an integer from 400 to 599"},
+		"known":      {code: "order.unknown_customer", status: 422, message: "no customer 7", details: `{"id":7}`},
+		"plain":      {code: "x.y", status: 500, message: "z", stack: "at handle (src/errors.ts:9:"},
+		"bug":        {code: "internal", status: 500, message: "the service failed", cause: "TypeError", stack: "at deep (src/helper.ts:4:16)\n    at handle (src/errors.ts:10:"},
+		"custom":     {code: "internal", status: 500, cause: "Custom: mine; caused by TypeError: below", stack: "src/errors.ts:11:"},
+		"text":       {code: "internal", status: 500, cause: `thrown value "just a text"`},
+		"object":     {code: "internal", status: 500, cause: `thrown value {"a":1}`},
+		"nothing":    {code: "internal", status: 500, cause: `thrown value undefined`},
+		"later":      {code: "later.failed", status: 409, message: "later"},
+		"laterBug":   {code: "internal", status: 500, cause: "TypeError", stack: "at deep (src/helper.ts:4:16)"},
+		"nested":     {code: "order.unknown_customer", status: 422, message: "no customer 7", details: `{"id":7}`},
+		"absent":     {code: "service_not_found", status: 404},
+		"outside":    {code: "outgoing_failed", status: 502, message: "the far side is away", details: `{"connection":"crm"}`, cause: "dial tcp: refused", stack: "at handle (src/errors.ts:31:"},
+		"lastOfMany": {code: "outgoing_failed", status: 502, details: `{"connection":"crm"}`, cause: "dial tcp: refused"},
+		"circle":     {code: "internal", status: 500, cause: "TypeError"},
+		"badStatus":  {code: "internal", status: 500, cause: "the status 200 is not an integer from 400 to 599"},
 	}
 	n := newNode(t, quickjs.Config{}, map[string]service.Operation{
 		"http.request": func(context.Context, *service.Call, json.RawMessage) (any, error) {

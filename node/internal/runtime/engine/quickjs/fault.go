@@ -139,8 +139,8 @@ func (t *task) serviceError(f fault) *service.Error {
 
 // original returns the remembered error that a fault refers to, or an empty one.
 func (t *task) original(f fault) *service.Error {
-	if f.Cause > 0 && f.Cause <= len(t.causes) {
-		return t.causes[f.Cause-1]
+	if i := f.Cause - t.forgotten - 1; i >= 0 && i < len(t.causes) {
+		return t.causes[i]
 	}
 	return &service.Error{}
 }

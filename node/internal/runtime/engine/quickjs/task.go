@@ -26,7 +26,8 @@ type task struct {
 	invalid   *service.Error   // why the input was not passed to the script
 	digits    digits           // once the script has answered
 	result    []byte           // stands for an answer of heldMark
-	causes    []*service.Error // that the script has received, if they have more than it can pass back
+	causes    []*service.Error // the latest that the script has received, if they have more than it can pass back
+	forgotten int              // the number of earlier ones
 	spoilt    bool             // the machine must not be used again
 	stride    stride
 	ticket    *ticket
@@ -132,11 +133,15 @@ func (c *caused) Error() string { return c.error.Error() }
 func (t *task) remember(err error) error {
 	e := service.AsError(err)
 	hasParts := e.Cause != nil || e.Rejection != nil || e.Diagnosis != nil
-	if !hasParts || len(t.causes) == maxCauses {
+	if !hasParts {
 		return e
 	}
+	if len(t.causes) == maxCauses { // a script is most likely to pass on its latest error
+		t.causes = t.causes[1:]
+		t.forgotten++
+	}
 	t.causes = append(t.causes, e)
-	return &caused{error: e, cause: len(t.causes)}
+	return &caused{error: e, cause: t.forgotten + len(t.causes)}
 }
 
 // ended is the error of a call whose context has ended.
