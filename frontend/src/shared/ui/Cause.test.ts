@@ -41,3 +41,7 @@ test('a warning of the previous release is shown without a cause', () => {
   expect(noticesOf({ warning: 'a; b', notices: [notice] })).toEqual([notice])
   expect(noticesOf({ warning: 'a\nb' })).toEqual([{ text: 'a' }, { text: 'b' }])
 })
+
+test('the time of a restored backup has no seconds, because they are unknown', () => {
+  expect(causeText({ code: CauseCode.Restore, params: { at: '2026-01-02T03:04:00Z' } })).toMatch(/, \d\d:\d\d\.$/)
+})

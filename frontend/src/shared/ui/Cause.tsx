@@ -2,7 +2,7 @@
 import { Button } from '@mantine/core'
 import type { ReactNode } from 'react'
 import { type Cause, CauseCode, type Notice } from '../../api/types'
-import { messageText, optionalText, roleName, t, time } from '../../text'
+import { messageText, optionalText, roleName, t, time, timeAs } from '../../text'
 import { kindName, labelOfID } from './kinds'
 import { advises, readable } from './readable'
 import { ResumeLink } from './ResumeLink'
@@ -43,11 +43,13 @@ const formats = new Map<string, (value: string) => string>([
 ])
 
 /** Fills a text with the parameters of a cause. It returns undefined if one is missing. */
-export function withParams(template: string | undefined, { params = {} }: Cause): string | undefined {
+export function withParams(template: string | undefined, { code, params = {} }: Cause): string | undefined {
   const placeholder = /\{(\w+)\}/g
   if (!template || [...template.matchAll(placeholder)].some(([, name = '']) => params[name] === undefined)) return undefined
   return template.replace(placeholder, (_: string, name: string): string => {
     const value = params[name] ?? ''
+    // The reason of a pause is stored without seconds.
+    if (code === CauseCode.Restore && !Number.isNaN(Date.parse(value))) return timeAs(value, { dateStyle: 'medium', timeStyle: 'short' })
     return formats.get(name)?.(value) ?? value
   })
 }
