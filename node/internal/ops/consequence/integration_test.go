@@ -43,7 +43,9 @@ func editOf(t *testing.T, yaml, old, text string) consequence.Change {
 func TestConsequencesOfIntegrations(t *testing.T) {
 	t.Parallel()
 	mirror := strings.NewReplacer("upsert", "mirror", "  - changed: {key: [sku]}\n", "  - {name: one, compute: {constant: a}}\n").Replace(stock)
+	created := strings.Replace(stock, "table: stock,", "table: stock, create: true,", 1)
 	for name, c := range map[string]struct{ yaml, old, new, codes, text string }{
+		"a new column":        {created, "{to: price,", "{to: price, add_column: true,", "columns_added", "price"},
 		"another mapping":     {stock, "from: price", "from: net", "", ""},
 		"a renamed target":    {stock, "name: table", "name: shop", "", ""},
 		"a new filter":        {stock, "steps:\n", "steps:\n  - filter: {field: sku, is: not_empty}\n", "", ""},

@@ -24,6 +24,10 @@ var (
 		Code: "change_fields_removed",
 		Text: "The integration {name} then no longer sends these fields to {target}: {names}.",
 	}
+	columnsAdded = message.Template{
+		Code: "change_columns_added",
+		Text: "The integration {name} then adds these columns to {target}, unless they exist: {names}. Undo does not remove them.",
+	}
 	keyChanges = message.Template{
 		Code: "change_target_key",
 		Text: "The integration {name} then finds the rows of {target} by {after} instead of {before}. It can overwrite other rows, or add duplicates.",
@@ -132,6 +136,7 @@ func (r *review) reviewTarget(e edit, before, after model.Target) {
 	if !after.Unchanged {
 		r.stateEach(without(fieldNames(before), fieldNames(after)), e, fieldsRemoved, "target", target)
 	}
+	r.stateEach(without(addedColumns(after), addedColumns(before)), e, columnsAdded, "target", target)
 	r.stateIf(!acceptsErrors(before) && acceptsErrors(after), e, errorsAccepted, "target", target)
 	if had, has := before.File, after.File; had != nil && has != nil {
 		encrypts := func(o *model.Output) bool { return o.PGP != nil && len(o.PGP.Encrypt) > 0 }
@@ -146,6 +151,15 @@ func (r *review) reviewTarget(e edit, before, after model.Target) {
 func fieldNames(t model.Target) (names []string) {
 	for _, f := range t.Fields {
 		if !reflect.ValueOf(f.Value).IsZero() {
+			names = append(names, f.To)
+		}
+	}
+	return names
+}
+
+func addedColumns(t model.Target) (names []string) {
+	for _, f := range t.Fields {
+		if t.SQL != nil && t.SQL.Adds(f, f.To) {
 			names = append(names, f.To)
 		}
 	}
