@@ -27,6 +27,9 @@ var publicPackages = []string{module + "node/sdk", module + "node/sdk/sdktest", 
 
 var releaseSource = flag.String("source", "", "write the last release's api.txt from its sources in this folder")
 
+// aliased has the current names of types whose released name is an alias.
+var aliased = strings.NewReplacer("node/api/base.Cause", "odb/message.Cause", "base.Cause", "message.Cause")
+
 // TestGoAPI expects every declaration of the last release, unless the changelog removes it.
 func TestGoAPI(t *testing.T) {
 	t.Parallel()
@@ -36,6 +39,7 @@ func TestGoAPI(t *testing.T) {
 	}
 	current := declarations(compile(t, "../.."))
 	for _, line := range lines(t, lastRelease, "api.txt") {
+		line = aliased.Replace(line)
 		name, _, _ := strings.Cut(line, " ")
 		if !slices.Contains(current, line) && !isRemoved(name) {
 			t.Errorf("removed or changed: %s", line)

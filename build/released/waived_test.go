@@ -13,6 +13,7 @@ var deliberateRemovals = map[string]string{
 	"extend_timeout": "extend_timeout",
 	"model.order":    "Omit `order`",
 	"work_unknown":   "work_unknown",
+	"Fault.Cause":    "trace.Fault.Cause",
 	"ParseExact":     "ParseExact",
 	"DecodeExact":    "DecodeExact",
 }

@@ -26,6 +26,8 @@ func (messages) List(_ context.Context, q messageapi.MessageQuery, permission co
 	return out, nil
 }
 
+func (messages) Discarded(context.Context, []string) map[string]bool { return nil }
+
 func (messages) Groups(context.Context, messageapi.FailureGroupQuery) (messageapi.FailureGroups, error) {
 	return messageapi.FailureGroups{Items: []messageapi.FailureGroup{}, Coverage: api.Coverage{Nodes: 1, Of: 1, Missing: []string{}}}, nil
 }

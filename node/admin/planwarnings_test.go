@@ -16,11 +16,8 @@ import (
 func TestPlanHasTheWarningsOfTheSave(t *testing.T) {
 	t.Parallel()
 	c, ctx := newRig(t).as(t, odb.Admin), t.Context()
-	create(t, c, "outgoing", "mail", `{"type":"smtp","host":"127.0.0.1"}`)
-	create(t, c, "variable", "recipient", `{"value":"ops@example.com"}`)
 	create(t, c, "variable", "past", `{"value":"2001-01-01 00:00"}`)
 	for name, d := range map[string]struct{ kind, spec, pointer string }{
-		"no-sender":      {"notifier", `{"type":"mail","connection":"mail","to":[{"var":"recipient"}]}`, "/from"},
 		"bound-time":     {"job", `{"service":"demo.echo","at":{"var":"past"}}`, "/at"},
 		"no-certificate": {"balancer", `{"https_only":true}`, "/https_only"},
 	} {

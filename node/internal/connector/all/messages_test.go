@@ -71,7 +71,7 @@ func TestPublishedMessageLosesOnlyMetadata(t *testing.T) {
 		"modbus batch": "channel readings/id readings/units",
 		"opcua":        "channel id received unit",
 		"opcua batch":  "channel readings/id readings/received readings/unit",
-		"alert":        "affected url",
+		"alert":        "affected app_url causes new_cause url",
 	}
 	for name, m := range builtMessages(t) {
 		var example any
