@@ -84,6 +84,7 @@ func (n *Node) newMonitor() *health.Monitor {
 		Outcomes:    n.outcomes,
 		Inputs:      n.ledger,
 		KeyCounts:   n.ledger.Memory().Counts,
+		Decisions:   n.openDecisions,
 		Workflows:   n.workflows,
 		Traffic:     n.certificates,
 		Renewals:    n.acme.Renewals,

@@ -9,6 +9,7 @@ import (
 	"signalbox.internal/node/internal/ops/todo"
 	"signalbox.internal/node/internal/ops/todo/todoadmin"
 	"signalbox.internal/node/internal/runtime/workflow/workflowadmin"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -23,6 +24,12 @@ func (n *Node) redelivery() redelivery.Manager {
 		Ledger:     n.ledger,
 		Replayer:   n.failures,
 	}
+}
+
+// openDecisions is called for each evaluation of health, so it does not flush the ledger.
+func (n *Node) openDecisions(ctx context.Context) ([]todoapi.TodoItem, error) {
+	sources := todo.Sources{Snapshot: n.rec.Snapshot, Removals: n.ledger.Removals, UnconfirmedKeys: n.redelivery().StoredQuestions}
+	return sources.Decisions(ctx)
 }
 
 func (n *Node) todoHandlers(env *endpoint.Env, workflows workflowadmin.Handlers) todoadmin.Handlers {

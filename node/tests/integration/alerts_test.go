@@ -52,7 +52,7 @@ func newAlertedSite(t *testing.T) alertedSite {
 	for _, format := range []string{"json", "slack", "teams"} {
 		s.Apply(fmt.Sprintf("{kind: notifier, name: %s, spec: {type: webhook, format: %[1]s, url: %q, allow: [127.0.0.1]}}", format, hook))
 	}
-	for _, condition := range []string{"unresolved", "connection_down", "channel_down"} {
+	for _, condition := range []string{"unresolved", "connection_down", "channel_down", "decision_needed"} {
 		s.Apply(fmt.Sprintf("{kind: alert, name: %s, spec: {condition: %s}}", strings.ReplaceAll(condition, "_", "-"), condition))
 	}
 	return s
@@ -104,6 +104,7 @@ func TestAlertsNameTheCauseWithoutContent(t *testing.T) {
 	for name, test := range map[string]func(alertedSite, database){
 		"records": alertedRecords, "table": alertedTable, "removal": alertedRemoval, "input": alertedInput, "queue": alertedQueue,
 		"services": alertedMessages, "job": alertedJob, "runs": alertedRuns, "connections": alertedConnections,
+		"withheld removal": alertedWithheldRemoval, "affected inputs": alertedAffectedInputs, "unconfirmed keys": alertedUnconfirmedKeys,
 	} {
 		s.sub(name, func(inner *site) { test(alertedSite{inner, s.smtp, s.hooks}, db) })
 	}

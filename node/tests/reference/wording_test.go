@@ -18,6 +18,7 @@ import (
 var (
 	// notifiedText matches a text of the app that notifications use: its key, and its only form or both plural forms.
 	notifiedText = regexp.MustCompile(`(?m)^  '((?:cause|failures\.code|health\.advice|health\.title|todo\.help|todo\.title|workflows\.reason)\.[^']+` +
+		`|(?:integrations\.notRemoved|memory\.unconfirmed)\.[^']+` +
 		`|failures\.exception|health\.(?:expired|expiresToday|possibleGap))': (?:'(.*)'|\{ one: '(.*)', other: '(.*)' \}),$`)
 	shellCommand = regexp.MustCompile(`\bsignalbox [a-z]| --[a-z]`)
 )

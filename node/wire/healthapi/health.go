@@ -47,6 +47,7 @@ const (
 	ConditionReadingsDegraded    = "readings_degraded"    // kind channel
 	ConditionUnknownOutcome      = "unknown_outcome"      // kind service or cluster: the number of operations to settle
 	ConditionInputChanged        = "input_changed"        // kind service: an integration's input lacks expected fields
+	ConditionDecisionNeeded      = "decision_needed"      // kind service: an integration's targets may have wrong data
 	ConditionUpgradeFailed       = "upgrade_failed"       // kind cluster: the last upgrade failed or was rolled back
 
 	ConditionWorkflowParked  = "workflow_parked"  // kind service: the number of runs that need an operator's decision

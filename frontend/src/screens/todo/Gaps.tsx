@@ -11,7 +11,7 @@ import { Panel } from '../../shared/ui/Panel'
 import { Ago } from '../../shared/ui/time'
 import { t } from '../../text'
 
-const needPerson = new Set(['unresolved', 'unknown_outcome', 'workflow_parked', 'workflow_failed', 'workflow_paused', 'input_changed', 'paused'])
+const needPerson = new Set(['unresolved', 'unknown_outcome', 'workflow_parked', 'workflow_failed', 'workflow_paused', 'input_changed', 'decision_needed', 'paused'])
 
 function knownFindings({ cluster, items, current }: ClusterTodo): Finding[] {
   const health = cluster.status?.status.health

@@ -42,6 +42,10 @@ it.each([
   expect(causeOf({ condition, kind: 'outgoing', name: 'erp', message: 'The message.', detail })).toBe(cause)
 })
 
+it('leads from an open decision to To do', () => {
+  expect(actionOf(cluster('operator'), { ...unresolved, condition: 'decision_needed', message: '' }).to).toBe('#/todo?cluster=x&service=a%2Fb')
+})
+
 it('names the planned work of a node', () => {
   expect(titleOf({ condition: 'node_down', kind: 'node', name: 'b', planned: 'upgrade', message: '' })).toBe('Node b is being upgraded')
 })

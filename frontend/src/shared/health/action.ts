@@ -38,6 +38,7 @@ function failuresAction(cluster: Cluster, { condition, kind, name }: Subject, to
   if (item && item.action !== 'fix') return { label: optionalText(`todo.action.${item.action}`) ?? t('todo.action.open'), to: todoAt(cluster.id, name) }
   if (fixable) return { label: t(item ? 'health.action.fix' : 'health.action.failures'), to: href(['c', cluster.id, 'messages'], { view: 'groups', service: name }) }
   if (condition === 'unresolved') return { label: t('health.action.failures'), to: messagesAt(cluster.id, { unresolved: 'true', ...filter }) }
+  if (condition === 'decision_needed') return { label: t('todo.action.review'), to: todoAt(cluster.id, name) }
   if (condition === 'unknown_outcome') return { label: t('health.action.outcomes'), to: href(['c', cluster.id, 'outcomes']) }
   if (condition.startsWith('workflow_')) return { label: t('workflows.showRuns'), to: runsAt(cluster.id, { workflow: name, state: condition.replace('workflow_', '') }) }
   if (condition === 'input_changed' || condition === 'remembered_keys') return { label: t('health.action.integrations'), to: href(['c', cluster.id, 'integrations']) }

@@ -11,7 +11,7 @@ export const conditions = [
   'connection_down', 'connection_missing', 'node_down', 'node_drained', 'error_rate', 'unresolved', 'job_failed', 'job_late', 'backlog',
   'channel_silent', 'channel_down', 'certificate', 'certificate_renewal', 'disk', 'backup_age', 'backup_failed', 'odb', 'redis', 'inactive',
   'credentials_rejected', 'latency', 'rejected_requests', 'sign_in_reused', 'unknown_outcome', 'paused', 'messages_lost', 'readings_lost', 'readings_degraded', 'input_changed',
-  'workflow_parked', 'workflow_paused', 'workflow_overdue', 'workflow_failed', 'upgrade_failed', 'notifier_failed', 'backup_local', 'remembered_keys',
+  'workflow_parked', 'workflow_paused', 'workflow_overdue', 'workflow_failed', 'upgrade_failed', 'notifier_failed', 'backup_local', 'remembered_keys', 'decision_needed',
 ] as const
 
 const isCondition = (text: string): text is (typeof conditions)[number] => (conditions as readonly string[]).includes(text)

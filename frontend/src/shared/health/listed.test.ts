@@ -23,6 +23,14 @@ it('an item covers only the findings that it resolves', () => {
   for (const other of [{ condition: 'error_rate' }, { condition: 'unknown_outcome' }, { name: 'orders.create' }, { kind: 'channel' }]) expect(isListed(finding(other), [records])).toBe(false)
 })
 
+it.each(['not_removed', 'unconfirmed_keys', 'affected_inputs'])('an item of the kind %s covers the finding of its decision', (kind) => {
+  const decision = finding({ condition: 'decision_needed' })
+  expect(isListed(decision, [{ ...records, kind }])).toBe(true)
+  expect(isListed(decision, [{ ...records, kind, service: undefined }])).toBe(true)
+  expect(isListed(decision, [records])).toBe(false)
+  expect(isListed(finding(), [{ ...records, kind }])).toBe(false)
+})
+
 it('the item of a stopped queue covers the finding of its channel', () => {
   const down = finding({ condition: 'channel_down', kind: 'channel', name: 'adt.queue.lab' })
   const failed = { kind: 'failed_messages', failure: { sample: { channel: 'adt.queue.lab' } } } as TodoItem

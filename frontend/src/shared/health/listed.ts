@@ -3,13 +3,17 @@ import type { Finding, IntegrationSummary, TodoItem } from '../../api/types'
 import { t } from '../../text'
 import { type Subject, titleOf } from './describe'
 
+/** The kinds of items that say that an integration's targets may have wrong data. */
+const decisionKinds: readonly string[] = ['not_removed', 'unconfirmed_keys', 'affected_inputs']
+
 /** The kinds of items that resolve a condition. */
 const itemKinds: Readonly<Record<string, readonly string[]>> = {
   unresolved: ['failed_messages', 'rejected_records', 'changed_input', 'outcome'],
   unknown_outcome: ['outcome'], input_changed: ['changed_input'], workflow_parked: ['parked_run'], workflow_failed: ['failed_runs'],
+  decision_needed: decisionKinds,
 }
 
-const isOfIntegration = ({ kind }: TodoItem): boolean => kind === 'rejected_records' || kind === 'changed_input'
+const isOfIntegration = ({ kind }: TodoItem): boolean => kind === 'rejected_records' || kind === 'changed_input' || decisionKinds.includes(kind)
 
 /** A viewer's items have only a subject, from which an integration's service usually follows. */
 const serviceOf = (item: TodoItem): string => item.service ?? (isOfIntegration(item) ? `${item.subject}.run` : item.subject)

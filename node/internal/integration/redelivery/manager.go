@@ -45,8 +45,19 @@ type Question struct {
 // Questions returns the open question of each integration, by the name of its service. One about inputs precedes one about
 // remembered keys. With an error, it returns those that it could read.
 func (m Manager) Questions(ctx context.Context) (map[string]integrationapi.UnconfirmedKeys, error) {
+	return m.questions(ctx, m.Ledger.Deliveries)
+}
+
+// StoredQuestions is [Manager.Questions] without a flush of the ledger, so it can lag by a few seconds.
+func (m Manager) StoredQuestions(ctx context.Context) (map[string]integrationapi.UnconfirmedKeys, error) {
+	return m.questions(ctx, m.Ledger.StoredDeliveries)
+}
+
+type deliveriesReader func(context.Context) (map[string]ledger.Deliveries, error)
+
+func (m Manager) questions(ctx context.Context, read deliveriesReader) (map[string]integrationapi.UnconfirmedKeys, error) {
 	byService, keysErr := m.Ledger.Memory().Unconfirmed(ctx)
-	open, err := m.open(ctx)
+	open, err := m.open(ctx, read)
 	for _, q := range open {
 		byService[q.integration.Services[0].Name] = q.UnconfirmedKeys
 	}
@@ -55,14 +66,14 @@ func (m Manager) Questions(ctx context.Context) (map[string]integrationapi.Uncon
 
 // QuestionOf returns an integration's question about inputs, or nil.
 func (m Manager) QuestionOf(ctx context.Context, integration string) (*Question, error) {
-	open, err := m.open(ctx)
+	open, err := m.open(ctx, m.Ledger.Deliveries)
 	if i := slices.IndexFunc(open, func(q Question) bool { return q.integration.Name == integration }); i >= 0 {
 		return &open[i], nil
 	}
 	return nil, err
 }
 
-func (m Manager) open(ctx context.Context) (open []Question, failure error) {
+func (m Manager) open(ctx context.Context, read deliveriesReader) (open []Question, failure error) {
 	if m.Snapshot().IsUnmigrated() { // the previous release lists no inputs
 		return nil, nil
 	}
@@ -71,7 +82,7 @@ func (m Manager) open(ctx context.Context) (open []Question, failure error) {
 	if len(all) == 0 {
 		return nil, failure
 	}
-	deliveries, err := m.Ledger.Deliveries(ctx)
+	deliveries, err := read(ctx)
 	if err != nil {
 		return nil, err
 	}

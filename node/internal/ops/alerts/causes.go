@@ -15,10 +15,11 @@ import (
 	"signalbox.internal/node/wire/todoapi"
 )
 
-// The prefixes of the catalog's keys for the code of a cause and for that of an error.
+// The prefixes of the catalog's keys for the code of a cause, for that of an error, and for the help of an item.
 const (
 	causePrefix = "cause."
 	errorPrefix = "failures.code."
+	helpPrefix  = "todo.help."
 )
 
 // cause is one reason for an incident. It has no content, because the state is not encrypted. Once an incident has
@@ -77,6 +78,13 @@ func causeOfFailure(listed todoapi.TodoItem, f todo.Failure) cause {
 	switch {
 	case listed.Removal != nil:
 		return cause{Text: "item.removal." + listed.Removal.Reason, Params: map[string]string{"table": listed.Removal.Table}}.identified()
+	case listed.Withheld != nil:
+		why := listed.Withheld.Why
+		return cause{Text: "integrations.notRemoved." + why.Reason, Params: map[string]string{"table": why.Table}}.identified()
+	case listed.Kind == todoapi.KindAffectedInputs:
+		return cause{Text: helpPrefix + listed.Kind + "." + listed.Reason}.identified()
+	case listed.Unconfirmed != nil:
+		return cause{Text: "memory.unconfirmed." + listed.Unconfirmed.Reason}.identified()
 	case listed.Kind == todoapi.KindOutcome:
 		return cause{Text: "item.outcome", Params: map[string]string{"connection": listed.Connection}}.identified()
 	case wording.Has(errorPrefix + f.Code):

@@ -147,7 +147,10 @@ func adviceOf(language wording.Language, in *incident, c cause) string {
 		keys = []string{"restored"}
 	}
 	for _, key := range keys {
-		if advice := language.Text("todo.help." + key); advice != "" {
+		if helpPrefix+key == c.Text { // the help already serves as the cause
+			break
+		}
+		if advice := language.Text(helpPrefix + key); advice != "" {
 			return advice
 		}
 	}

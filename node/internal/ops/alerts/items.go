@@ -32,6 +32,7 @@ var itemKinds = map[string][]string{
 	healthapi.ConditionBacklog:        {todoapi.KindBacklog, todoapi.KindPaused},
 	healthapi.ConditionUnknownOutcome: {todoapi.KindOutcome},
 	healthapi.ConditionInputChanged:   {todoapi.KindChangedInput},
+	healthapi.ConditionDecisionNeeded: {todoapi.KindNotRemoved, todoapi.KindUnconfirmedKeys, todoapi.KindAffectedInputs},
 	healthapi.ConditionWorkflowParked: {todoapi.KindParkedRun, todoapi.KindOutcome},
 	healthapi.ConditionWorkflowPaused: {todoapi.KindPaused},
 	health.ConditionWorkflowFailed:    {todoapi.KindFailedRuns},

@@ -37,6 +37,7 @@ type evaluation struct {
 	absences   map[string]absence // by node name
 	drained    []string           // by a rolling restart
 	ledger     ledgerFacts
+	decisions  decisionFacts
 	group      *placementapi.ODBGroup
 	comparison *placementapi.ODBComparison
 	renewals   []acmeapi.Renewal
@@ -80,6 +81,9 @@ func (m *Monitor) evaluate(ctx context.Context) *result {
 	if len(e.rules[healthapi.ConditionUnresolved]) > 0 {
 		asked.Go(func() { e.unresolved, e.counted = m.cfg.Messages.Unresolved(ctx) })
 	}
+	if len(e.rules[healthapi.ConditionDecisionNeeded]) > 0 {
+		asked.Go(func() { e.decisions = m.decisions.read(ctx, &m.cfg, m.lastChange()) })
+	}
 	e.nodes = m.collect(ctx, previous)
 	e.drained = m.drainedForRestart(ctx, e.nodes)
 	asked.Wait()
@@ -115,6 +119,7 @@ func (e *evaluation) run() {
 	e.observeWorkflows()
 	e.observeFailedRuns()
 	e.observeInputs()
+	e.observeDecisions()
 	e.observeRememberedKeys()
 	e.observeCertificates()
 	e.observeRenewals()

@@ -85,8 +85,7 @@ type ledger struct {
 }
 
 func (l *ledger) read(ctx context.Context, cfg *Config, snap *odb.Snapshot, rules ruleSet) ledgerFacts {
-	state := cfg.ODB().State
-	readable := state == "up" || state == "read-only"
+	readable := cfg.isODBReadable()
 	if len(snap.List("job")) == 0 {
 		l.jobsKnown, l.jobs = true, nil
 	} else {

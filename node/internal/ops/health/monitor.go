@@ -23,6 +23,7 @@ import (
 	"signalbox.internal/node/wire/healthapi"
 	"signalbox.internal/node/wire/placementapi"
 	"signalbox.internal/node/wire/statusapi"
+	"signalbox.internal/node/wire/todoapi"
 	"signalbox.internal/odb"
 )
 
@@ -45,6 +46,7 @@ type Config struct {
 	Inputs      Inputs
 	KeyCounts   func(context.Context) (map[string]int, error) // that integrations remember, by service
 	Workflows   Workflows
+	Decisions   func(context.Context) ([]todoapi.TodoItem, error) // as todo.Sources.Decisions
 
 	Snapshot   func() *odb.Snapshot
 	Nodes      *peer.Nodes
@@ -69,6 +71,11 @@ type Config struct {
 	LastBackup func(context.Context) (*backupapi.LastBackup, error) // nil if there was none
 }
 
+func (c *Config) isODBReadable() bool {
+	state := c.ODB().State
+	return state == "up" || state == "read-only"
+}
+
 // Monitor evaluates the health of the cluster on demand. It is safe for concurrent use.
 type Monitor struct {
 	cfg   Config
@@ -83,9 +90,10 @@ type Monitor struct {
 	started     time.Time
 
 	// Only the evaluating goroutine uses these.
-	peers   peerCache
-	ledger  ledger
-	drained []string // see drainedForRestart
+	peers     peerCache
+	ledger    ledger
+	decisions decisionReader
+	drained   []string // see drainedForRestart
 
 	mu      sync.Mutex
 	last    *result
@@ -163,12 +171,16 @@ func (m *Monitor) NoteChange() {
 	m.changed = time.Now()
 }
 
+func (m *Monitor) lastChange() time.Time {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.changed
+}
+
 func (m *Monitor) check(ctx context.Context, maxAge time.Duration) healthapi.ClusterHealth {
 	ctx, cancel := context.WithTimeout(ctx, 2*timeout+cacheFor) // an evaluation in progress may be of an earlier revision
 	defer cancel()
-	m.mu.Lock()
-	changed := m.changed
-	m.mu.Unlock()
+	changed := m.lastChange()
 	start, snap := time.Now(), m.cfg.Snapshot()
 	if snap == nil {
 		return unchecked(nil)

@@ -38,6 +38,7 @@ func builtIn() []alertapi.AlertRule {
 		{Condition: healthapi.ConditionWorkflowOverdue, Severity: warning, ForSeconds: 60},
 		{Condition: healthapi.ConditionWorkflowPaused, Severity: warning, ForSeconds: 300},
 		{Condition: healthapi.ConditionInputChanged, Severity: warning},
+		{Condition: healthapi.ConditionDecisionNeeded, Severity: warning, ForSeconds: 300},
 		{Condition: ConditionRememberedKeys, Severity: warning, Threshold: 75, Unit: "percent"},
 		{Condition: healthapi.ConditionMessagesLost, Severity: warning},
 		{Condition: healthapi.ConditionReadingsLost, Severity: warning},

@@ -235,6 +235,11 @@ func (l *Ledger) Deliveries(ctx context.Context) (map[string]Deliveries, error) 
 	flushCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), flushEvery)
 	defer cancel()
 	_ = l.flush(flushCtx) // retried in the background
+	return l.StoredDeliveries(ctx)
+}
+
+// StoredDeliveries is [Ledger.Deliveries] without a flush, so this node's inputs also appear within a few seconds.
+func (l *Ledger) StoredDeliveries(ctx context.Context) (map[string]Deliveries, error) {
 	all, err := l.activities(ctx)
 	byName := map[string]Deliveries{}
 	for _, s := range all {

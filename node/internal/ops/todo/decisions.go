@@ -1,0 +1,17 @@
+package todo
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"signalbox.internal/node/wire/todoapi"
+)
+
+// Decisions returns the items that say that an integration's targets may have wrong data, although no message has
+// failed. It uses only Snapshot, Removals and UnconfirmedKeys. With an error, it returns those that it could read.
+func (s Sources) Decisions(ctx context.Context) ([]todoapi.TodoItem, error) {
+	l := &listing{Sources: s}
+	err := errors.Join(l.addRemovals(ctx), l.addUnconfirmedKeys(ctx))
+	return slices.DeleteFunc(l.list.Items, func(item todoapi.TodoItem) bool { return item.Kind == todoapi.KindRemoval }), err
+}
