@@ -160,8 +160,8 @@ func alertedQueue(s alertedSite, _ database) {
 	})
 	s.deploy("approval", "connection: api", "connection: api\n    queue: true\n    on_reject: stop")
 	s.Do(http.MethodPost, "/orders", `{"id":"MARKED","total":1}`, "Content-Type", "application/json")
-	s.mailedItem(todoapi.KindFailedMessages, "orders → api: 1 fehlgeschlagene Nachricht", "Verbindung api")
-	s.mailedItem(todoapi.KindFailedMessages, "Kanal orders → api verarbeitet keine Nachrichten", "Verbindung api")
+	s.mailedItem(todoapi.KindFailedMessages, "orders → api: 1 fehlgeschlagene Nachricht", "api hat den Datensatz mit Status 422 abgelehnt")
+	s.mailedItem(todoapi.KindFailedMessages, "Kanal orders → api verarbeitet keine Nachrichten", "api hat den Datensatz mit Status 422 abgelehnt")
 }
 
 func (s alertedSite) callService(name, settings string) {
@@ -194,7 +194,7 @@ func alertedRuns(s alertedSite, _ database) {
 func alertedConnections(s alertedSite, _ database) {
 	url := kittest.Serve(s.t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, alertedContent, http.StatusBadGateway) }))
 	s.connect("erp", "url: %q, ping_every: 100ms", url)
-	s.mailed("Verbindung erp ist nicht verfügbar", "Ursache: Der Server meldet", "/d/outgoing/erp")
+	s.mailed("Verbindung erp ist nicht verfügbar", "Ursache: Status 502: Der Server meldet", "/d/outgoing/erp")
 
 	_, port, _ := strings.Cut(testkit.Address(s.t), ":")
 	s.connect("vault", "type: ftp, host: 127.0.0.1, port: %s, username: a, password: b", port)
