@@ -52,7 +52,7 @@ func newAlertedSite(t *testing.T) alertedSite {
 	for _, format := range []string{"json", "slack", "teams"} {
 		s.Apply(fmt.Sprintf("{kind: notifier, name: %s, spec: {type: webhook, format: %[1]s, url: %q, allow: [127.0.0.1]}}", format, hook))
 	}
-	for _, condition := range []string{"unresolved", "connection_down", "channel_down"} {
+	for _, condition := range []string{"unresolved", "connection_down", "channel_down", "decision_needed"} {
 		s.Apply(fmt.Sprintf("{kind: alert, name: %s, spec: {condition: %s}}", strings.ReplaceAll(condition, "_", "-"), condition))
 	}
 	return s
@@ -104,6 +104,7 @@ func TestAlertsNameTheCauseWithoutContent(t *testing.T) {
 	for name, test := range map[string]func(alertedSite, database){
 		"records": alertedRecords, "table": alertedTable, "removal": alertedRemoval, "input": alertedInput, "queue": alertedQueue,
 		"services": alertedMessages, "job": alertedJob, "runs": alertedRuns, "connections": alertedConnections,
+		"withheld removal": alertedWithheldRemoval, "affected inputs": alertedAffectedInputs, "unconfirmed keys": alertedUnconfirmedKeys,
 	} {
 		s.sub(name, func(inner *site) { test(alertedSite{inner, s.smtp, s.hooks}, db) })
 	}
@@ -159,8 +160,8 @@ func alertedQueue(s alertedSite, _ database) {
 	})
 	s.deploy("approval", "connection: api", "connection: api\n    queue: true\n    on_reject: stop")
 	s.Do(http.MethodPost, "/orders", `{"id":"MARKED","total":1}`, "Content-Type", "application/json")
-	s.mailedItem(todoapi.KindFailedMessages, "orders → api: 1 fehlgeschlagene Nachricht", "Verbindung api")
-	s.mailedItem(todoapi.KindFailedMessages, "Kanal orders → api verarbeitet keine Nachrichten", "Verbindung api")
+	s.mailedItem(todoapi.KindFailedMessages, "orders → api: 1 fehlgeschlagene Nachricht", "api hat den Datensatz mit Status 422 abgelehnt")
+	s.mailedItem(todoapi.KindFailedMessages, "Kanal orders → api verarbeitet keine Nachrichten", "api hat den Datensatz mit Status 422 abgelehnt")
 }
 
 func (s alertedSite) callService(name, settings string) {
@@ -193,7 +194,7 @@ func alertedRuns(s alertedSite, _ database) {
 func alertedConnections(s alertedSite, _ database) {
 	url := kittest.Serve(s.t, http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, alertedContent, http.StatusBadGateway) }))
 	s.connect("erp", "url: %q, ping_every: 100ms", url)
-	s.mailed("Verbindung erp ist nicht verfügbar", "Ursache: Der Server meldet", "/d/outgoing/erp")
+	s.mailed("Verbindung erp ist nicht verfügbar", "Ursache: Status 502: Der Server meldet", "/d/outgoing/erp")
 
 	_, port, _ := strings.Cut(testkit.Address(s.t), ":")
 	s.connect("vault", "type: ftp, host: 127.0.0.1, port: %s, username: a, password: b", port)
