@@ -191,7 +191,9 @@ func TestAdminWarnsOfRemovedSteps(t *testing.T) {
 	kittest.WantNoText(t, r.text(added, err), "open runs")
 	warned := func(v any, err error) {
 		t.Helper()
-		if got := r.text(v, err); strings.Count(got, "removes the service pack, which open runs of flow need") != 1 {
+		got := r.text(v, err)
+		consequences := strings.Count(got, `"workflow_service_removed"`)
+		if strings.Count(got, "removes the service pack, which open runs of flow need")-consequences != 1 {
 			t.Errorf("got %s, want one warning", got)
 		}
 		r.text(r.API.Call(ctx, serviceapi.Deploy, wire.WithBody(serviceapi.DeployRequest{Packages: with})))

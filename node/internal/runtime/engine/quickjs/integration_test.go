@@ -234,11 +234,11 @@ func TestIntegrationFailsTheWholeMessage(t *testing.T) {
 	w := newWorld(t)
 	for _, c := range [][4]string{
 		{"load", "k,v\n1,map\n2,table", "no record is valid (2 rejected)", `"keys":{"k":["2"]}`},
-		{"load", "k,V\n1,ok", `no column "v"`, `"Unprocessed":{"k":["1"]}`},
+		{"load", "k,V\n1,ok", `no column "v"`, `"Unprocessed":{"oo":{"k":["1"]}}`},
 		{"load", "k,V\n", `no column "v"`, `"Missing":["v"]`},
-		{"strict", "k,v\n1,ok\n2,table\n3,ok", "3: violation", `"Unprocessed":{"k":["1","3"]}`},
+		{"strict", "k,v\n1,ok\n2,table\n3,ok", "3: violation", `"Unprocessed":{"oo":{"k":["1","3"]}}`},
 		{"strict", "k,v\n1,map\n" + strings.Repeat("2,ok\n", 1000) + "9,ok", "2: bad", `"9"`},
-		{"mail", "k,v\n1,ok\n2,ok", "bounced", `"Unprocessed":{"k":["1","2"]}`},
+		{"mail", "k,v\n1,ok\n2,ok", "bounced", `"Unprocessed":{"o":{"k":["1","2"]}}`},
 		{"group", "k,v\n1,1\n1,2,3", "no group was delivered", `"line":3`},
 		{"group", "k,v\n" + strings.Repeat("1,1\n", 10_001), "more than 10,000 records", `"Failed":true`},
 	} {

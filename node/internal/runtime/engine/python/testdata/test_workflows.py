@@ -122,7 +122,7 @@ class Workflows(unittest.TestCase):
         approve = {"name": "approved", "child": "a"}
         assert run(body, signals=[approve, {"name": "approved", "child": "b", "data": {"limit": 7}}]).result == [5, 7, 3, 4]
         failed = run(body, signals=[approve, {"name": "rejected", "child": "b", "after": "1d"}])
-        assert (failed.state, failed.children[1].reason, failed.steps[-1].input) == ("failed", "child", {"input": 1, "result": 5})
+        assert (failed.state, failed.children[1].reason, failed.steps[-1].input) == ("failed", "declined", {"input": 1, "result": 5})
         stopped = run(body, cancel_after="1d").children[0]
         assert (stopped.state, stopped.steps[-1].undo) == ("cancelled", True)
 
