@@ -58,9 +58,10 @@ func (r *orderRig) post(t *testing.T, key, text string) reply {
 	return r.call(t, http.MethodPost, "/api/v1/orders", `{"text":"`+text+`"}`, responseapi.KeyHeader, key)
 }
 
-func (r *orderRig) stored(t *testing.T, key string, header ...string) reply {
+// stored asks for the response to the request with the key key-0001.
+func (r *orderRig) stored(t *testing.T, header ...string) reply {
 	t.Helper()
-	return r.call(t, http.MethodGet, "/api/v1/responses/"+key, "", header...)
+	return r.call(t, http.MethodGet, "/api/v1/responses/key-0001", "", header...)
 }
 
 func isReplayed(got reply) bool { return got.header.Get(responseapi.ReplayedHeader) == "true" }
@@ -120,7 +121,7 @@ func TestWriteWithAKeyRunsOnce(t *testing.T) {
 	t.Parallel()
 	r := newOrderRig(t)
 	first := r.post(t, "key-0001", "a")
-	for name, got := range map[string]reply{"duplicate": r.post(t, "key-0001", "a"), "lookup": r.stored(t, "key-0001")} {
+	for name, got := range map[string]reply{"duplicate": r.post(t, "key-0001", "a"), "lookup": r.stored(t)} {
 		if got.status != http.StatusCreated || string(got.body) != string(first.body) || !isReplayed(got) {
 			t.Errorf("%s: got %d %s, want a replay of %s", name, got.status, got.body, first.body)
 		}
@@ -140,12 +141,12 @@ func TestOnlyItsCredentialGetsAResponse(t *testing.T) {
 	r := newOrderRig(t)
 	r.post(t, "key-0001", "secret")
 	for name, token := range map[string]string{"another account": r.tokens[odb.Operator], "another token": r.mint(t, "admin", odb.Admin, time.Time{})} {
-		if got := r.stored(t, "key-0001", "Authorization", "Bearer "+token); got.status != http.StatusNotFound || isReplayed(got) {
+		if got := r.stored(t, "Authorization", "Bearer "+token); got.status != http.StatusNotFound || isReplayed(got) {
 			t.Errorf("%s: got %d %s, want 404", name, got.status, got.body)
 		}
 	}
 	must(t, r.store.UpdateAccount(t.Context(), odb.Account{Name: "admin", Role: odb.Viewer}))
-	if got := r.stored(t, "key-0001"); got.status != http.StatusNotFound {
+	if got := r.stored(t); got.status != http.StatusNotFound {
 		t.Errorf("after a demotion: got %d %s, want 404", got.status, got.body)
 	}
 }
@@ -164,7 +165,7 @@ func TestWriteOutlivesItsCallerOnlyOnRequest(t *testing.T) {
 		<-r.waiting
 		disconnect()
 		close(r.release)
-		if got := r.stored(t, "key-0001"); got.status != want {
+		if got := r.stored(t); got.status != want {
 			t.Errorf("%s=%q: got %d %s, want %d", responseapi.FinishHeader, finish, got.status, got.body, want)
 		}
 	}

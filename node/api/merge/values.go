@@ -117,7 +117,7 @@ func (l layout) show(u unit, values odb.Values, names nameTable) json.RawMessage
 		if v, ok := values[pointer]; isHidden(v) {
 			shown[path.Base(pointer)] = json.RawMessage(masked)
 		} else if ok {
-			shown[path.Base(pointer)] = json.RawMessage(abbreviate(mapRefs(l.at(pointer), v.JSON, names.resolve), shownLength(v.JSON)))
+			shown[path.Base(pointer)] = json.RawMessage(abbreviate(mapRefs(l.at(pointer), v.JSON, names.resolve), maxShown))
 		}
 	}
 	if len(u) == 1 || len(shown) == 0 {
@@ -149,15 +149,4 @@ func (l layout) spec(names nameTable, sets ...odb.Values) json.RawMessage {
 // hasPlaintext reports whether a unit has a secret that only the cluster can compare with its own.
 func (u unit) hasPlaintext(values odb.Values) bool {
 	return slices.ContainsFunc(u, func(pointer string) bool { return values[pointer].Secret.Clear() != "" })
-}
-
-// maxChain is the length of the longest certificate chain that an item shows whole.
-const maxChain = 16 << 10
-
-// shownLength returns how much of a value an item shows. A review can describe only a whole certificate.
-func shownLength(text string) int {
-	if strings.Contains(text, "-----BEGIN CERTIFICATE-----") && !strings.Contains(text, "PRIVATE KEY") {
-		return maxChain
-	}
-	return maxShown
 }

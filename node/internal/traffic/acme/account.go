@@ -48,7 +48,7 @@ func (a *attempt) useSharedAccount(ctx context.Context, closedKey string) error 
 
 // registerShared replaces the shared account with a new one.
 func (a *attempt) registerShared(ctx context.Context, shared *sharedEntry, wanted account) error {
-	_, unused, err := newKey()
+	unused, err := newKey()
 	if err != nil {
 		return err
 	}

@@ -38,7 +38,7 @@ var (
 
 // finalize stores a validated order with a new key, so that any node can fetch the certificate, and continues it.
 func (a *attempt) finalize(ctx context.Context, login protocol.Account, order protocol.Order) error {
-	_, key, err := newKey()
+	key, err := newKey()
 	if err != nil {
 		return err
 	}

@@ -14,14 +14,13 @@ import (
 	"signalbox.internal/odb/keypair"
 )
 
-// newKey returns a P-256 key and its PEM text.
-func newKey() (crypto.Signer, string, error) {
+// newKey returns a P-256 key as PEM text.
+func newKey() (string, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
-		return nil, "", err
+		return "", err
 	}
-	text, err := encodeKey(key)
-	return key, text, err
+	return encodeKey(key)
 }
 
 func encodeKey(key crypto.PrivateKey) (string, error) {

@@ -150,8 +150,7 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 	}
 	pause := f.queuePauseOf(c, t)
 	r.beforeSend = pause.beforeSend
-	out.CID = r.call.CID
-	out.Error = "the resend was started; signalbox trace " + out.CID + " shows its outcome"
+	markStarted(out, r.call.CID)
 	key := cmp.Or(req.Key, out.CID)
 	if err := saveResend(ctx, c, key, *out); err != nil {
 		return fmt.Errorf("it was not resent because the attempt could not be recorded: %w", err)
@@ -161,8 +160,7 @@ func (f *Manager) resendClaimed(ctx context.Context, c *deadletter.Claim, kind l
 		return errors.Join(err, c.Save(ctx))
 	}
 	if out.Outcome == messageapi.OutcomeDone {
-		if correction != nil {
-			// The new attempt has the only other copy of the original, so wait even for a slow disk.
+		if correction != nil { // The new attempt has the only other copy of the original, so wait even for a slow disk.
 			_ = f.log.Flush(ctx)
 		}
 		err = c.RemoveResent(claimed)

@@ -121,8 +121,7 @@ func (f *Manager) resendLocked(ctx context.Context, t *messagelog.Entry, req act
 		out.Outcome = messageapi.OutcomeWaiting
 		return nil
 	}
-	out.CID = r.call.CID
-	out.Error = "the resend was started; signalbox trace " + out.CID + " shows its outcome"
+	markStarted(out, r.call.CID)
 	if err := f.log.SaveAction(ctx, t, req.action(*out)); err != nil {
 		return fmt.Errorf("it was not resent because the attempt could not be recorded: %w", err)
 	}
@@ -139,6 +138,11 @@ func (f *Manager) resendLocked(ctx context.Context, t *messagelog.Entry, req act
 		out.SetWarnings(r.warnings)
 	}
 	return err
+}
+
+// markStarted sets the result that remains recorded if the node stops during a resend.
+func markStarted(out *messageapi.Resent, cid string) {
+	out.CID, out.Error = cid, "the resend was started; signalbox trace "+cid+" shows its outcome"
 }
 
 // prepareResend rebuilds the call of a message. The error says why it cannot be resent.

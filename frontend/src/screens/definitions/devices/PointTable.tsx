@@ -4,6 +4,7 @@ import { type ReactNode, useState } from 'react'
 import { shown } from '../../../api/json'
 import type { Path } from '../../../api/pointer'
 import { useForm } from '../../../shared/form/context'
+import { faultSentence } from '../../../shared/ui/faults'
 import { t } from '../../../text'
 import { Cell } from './Cell'
 import './devices.css'
@@ -126,5 +127,5 @@ function RuleCells({ point, onChange }: { point: Point; onChange: (rules: Rules)
 /** The validation errors of all points, including those on other pages. */
 export function PointFaults({ below }: { below: string }) {
   const all = [...useForm().faults].filter(([pointer]) => pointer.startsWith(below + '/') || pointer.startsWith('/readings/values'))
-  return all.map(([pointer, messages]) => <div key={pointer} className="fault" role="alert"><code>{pointer.replace(below + '/', '')}</code> {messages.join('; ')}</div>)
+  return all.map(([pointer, messages]) => <div key={pointer} className="fault" role="alert"><code>{pointer.replace(below + '/', '')}</code> {messages.map((one) => faultSentence(one)).join('; ')}</div>)
 }
