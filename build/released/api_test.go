@@ -28,7 +28,7 @@ var publicPackages = []string{module + "node/sdk", module + "node/sdk/sdktest", 
 var releaseSource = flag.String("source", "", "write the last release's api.txt from its sources in this folder")
 
 // aliased has the current names of types whose released name is an alias.
-var aliased = strings.NewReplacer("node/api/base.Cause", "odb/message.Cause", "base.Cause", "message.Cause")
+var aliased = strings.NewReplacer("node/api/base.Cause", "odb/message.Cause")
 
 // TestGoAPI expects every declaration of the last release, unless the changelog removes it.
 func TestGoAPI(t *testing.T) {
