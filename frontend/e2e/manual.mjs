@@ -75,7 +75,7 @@ async function webConsole(kit, nodePage) {
     await page.goto(new URL(kit.up.browser).origin)
     await page.getByRole('heading', { name: /^Sign in to / }).waitFor()
     await openManual(page)
-    await inView(kit, page, 'Access control')
+    await inView(kit, page, 'Manage accounts and tokens')
     await page.goBack()
     await page.getByRole('heading', { name: /^Sign in to / }).waitFor()
     await page.locator('main').getByRole('textbox').first().fill('admin')

@@ -121,7 +121,7 @@ export default async function safety(kit) {
     await at('/d/channel/demo.rates.convert')
     await kit.choose('Delete')
     await page.getByRole('dialog').getByText(`${convert.count} calls on all nodes since`).waitFor()
-    await page.getByRole('dialog').getByText('/demo/convert').waitFor()
+    await page.getByRole('dialog').getByText('/demo/convert').first().waitFor()
     await look('what-stops')
     await page.keyboard.press('Escape')
     const copy = await kit.more('Promote…')
