@@ -116,7 +116,7 @@ async function outage(kit, partner, { mails }) {
     await until(() => mails.length > 0, 'a mail')
     alert = (await api('alerts')).body.items[0]
     assert.equal(alert.object, 'outgoing/erp')
-    assert.ok(mails[0].includes(alert.id) && mails[0].includes('erp') && /Link: https:\/\/\S+\/alerts/.test(mails[0]), mails[0])
+    assert.ok(mails[0].includes(alert.id) && mails[0].includes('erp') && /Link: https:\/\/\S+\/d\/outgoing\/erp/.test(mails[0]), mails[0])
   })
   await step('header, overview and connection list agree', async () => {
     await at('')

@@ -263,8 +263,10 @@ const csvInbox = "{format: csv, channel: {transport: file, connection: %s.inbox,
 // before it is done.
 func (s *site) staysRejected() {
 	s.t.Helper()
+	var page integrationapi.RejectedRecords
+	s.get("/rejected", &page)
 	var closed []bool
-	for _, r := range s.rejections() {
+	for _, r := range page.Items {
 		closed = append(closed, r.Closed != "")
 	}
 	s.equal("whether the records are closed", closed, "[false]")
