@@ -21,12 +21,12 @@ export function useSaving({ cluster, kind, fields, stored, defaults }: Subject, 
   const showFaults = (found: Fault[]) => {
     setFaults(found)
     close()
-    setTimeout(() => box.current?.querySelector('.fault, .box.bad')?.scrollIntoView({ block: 'center' }))
+    setTimeout(() => reveal(box.current, '.fault, .box.bad'))
   }
   const leaveReview = (found: Fault[]) => {
     setWarnings(found)
     close()
-    setTimeout(() => revealWarning(box.current))
+    setTimeout(() => reveal(box.current, '.field-warning'))
   }
   const write = useWrite({
     cluster, kind, stored, edit, spec,
@@ -74,9 +74,9 @@ export function useSaving({ cluster, kind, fields, stored, defaults }: Subject, 
 /** What is kept of an edit when another one begins: its text. */
 const textOf = ({ text }: Edit) => (text === undefined ? {} : { text })
 
-/** Scrolls to the first warning of the form, and focuses its field. */
-function revealWarning(form: HTMLElement | null): void {
-  const warning = form?.querySelector('.field-warning')
-  warning?.closest('.field')?.querySelector<HTMLElement>('[data-input]')?.focus({ preventScroll: true })
-  warning?.scrollIntoView({ block: 'center' })
+/** Scrolls to the form's first message that a selector matches, and focuses its field. */
+function reveal(form: HTMLElement | null, selector: string): void {
+  const message = form?.querySelector(selector)
+  message?.closest('.field')?.querySelector<HTMLElement>('[data-input]')?.focus({ preventScroll: true })
+  message?.scrollIntoView({ block: 'center' })
 }
