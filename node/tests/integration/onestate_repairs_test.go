@@ -29,6 +29,7 @@ func TestConfirmedArrivalDropsNothing(t *testing.T) {
 	t.Parallel()
 	for name, run := range map[string]func(*site){
 		"file": arrivalInFile, "needed response": arrivalWithoutNeededResponse, "batch": arrivalOfBatch, "dead letter": arrivalOfDeadLetter,
+		"early failure": arrivalBeforeFailure,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -200,6 +201,25 @@ func arrivalOfDeadLetter(s *site) {
 	s.equal("the requests", []string{bank.take(), books.take()}, []string{"Z-1 Z-1", "Z-1"})
 	s.targetsHave("Z-1", "bank delivered, books delivered")
 	s.itemsAre("")
+}
+
+func arrivalBeforeFailure(s *site) {
+	db := s.useDatabase("sqlite")
+	s.exec(db, "CREATE TABLE limits (no text PRIMARY KEY); INSERT INTO limits VALUES ('Z-1')")
+	bank, books := s.useLosingPartner("bank", "Z-1"), s.useLosingPartner("books")
+	s.saveYAML(fmt.Sprintf(`{name: credits, source: {channel: {async: true, attempts: 1}}, keys: {order: no},
+		steps: [{name: limit, lookup: {table: {connection: db, driver: sqlite, table: limits, match: {no: no}}}}],
+		targets: [{name: bank, connection: bank, http: {method: POST}, %[1]s}, {name: books, connection: books, http: {method: POST}, %[1]s}]}`, orderFields))
+	s.post(`{"no":"Z-1","qty":1}`)
+	id := s.awaitLost("bank 1").Failure.Sample.ID
+	bank.take()
+
+	s.exec(db, "ALTER TABLE limits RENAME TO hidden")
+	s.equal("the confirmation", s.tryResend(id, messageapi.Resend{Arrived: true}).Outcome, "failed")
+	s.exec(db, "ALTER TABLE hidden RENAME TO limits")
+	s.equal("the next resend", s.tryResend(id, messageapi.Resend{Key: "next"}).Outcome, "done")
+	s.equal("the requests", []string{bank.take(), books.take()}, []string{"", "Z-1"})
+	s.targetsHave("Z-1", "bank delivered, books delivered")
 }
 
 func adaptedInput(s *site) {

@@ -110,6 +110,9 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, in store.Start) (ou
 	if err := l.resume(ctx, a); err != nil {
 		return out, unavailable(err)
 	}
+	if err := l.storeArrival(ctx, a); err != nil {
+		return out, unavailable(err)
+	}
 	if err := l.checkRestoredSource(ctx, a); err != nil {
 		return out, err
 	}
@@ -117,11 +120,7 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, in store.Start) (ou
 		return out, unavailable(err)
 	}
 	a.CID = a.origin.CID
-	out = store.Begun{
-		Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond).Format(time.RFC3339Nano), Resumed: a.hasMarks(), Durable: true, Remembers: true,
-		Open: len(a.open) > 0, Unrecorded: a.request.isAnonymous() && !a.stored, Upgrading: l.cfg.Snapshot().IsUnmigrated(),
-		MayConfirm: !c.Nested() && a.claim == nil, Arrived: a.arrivedRequest(),
-	}
+	out = l.begun(a)
 	if err := l.placeInput(ctx, a, &out); err != nil {
 		return out, unavailable(err)
 	}
@@ -155,12 +154,23 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, in store.Start) (ou
 	return out, err
 }
 
-// arrivedRequest returns [store.Begun.Arrived].
-func (a *attempt) arrivedRequest() string {
-	if a.control.Resend == nil {
-		return ""
+// begun describes an attempt as far as its header does.
+func (l *Ledger) begun(a *attempt) store.Begun {
+	return store.Begun{
+		Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond).Format(time.RFC3339Nano), Resumed: a.hasMarks(), Durable: true, Remembers: true,
+		Open: len(a.open) > 0, Unrecorded: a.request.isAnonymous() && !a.stored, Upgrading: l.cfg.Snapshot().IsUnmigrated(),
+		MayConfirm: !a.call.Nested() && a.claim == nil, Arrived: a.Arrived,
 	}
-	return a.control.Resend.Arrived
+}
+
+// storeArrival stores an operator's confirmation at once, because the attempt may fail before it reaches that request.
+func (l *Ledger) storeArrival(ctx context.Context, a *attempt) error {
+	resend := a.control.Resend
+	if resend == nil || resend.Arrived == "" {
+		return nil
+	}
+	a.Arrived = append(a.Arrived, resend.Arrived)
+	return l.save(ctx, a.progress)
 }
 
 // register lists an attempt as running until its call ends.

@@ -92,6 +92,8 @@ type header struct {
 
 	Intent *commitIntent `json:"intent,omitempty"`
 
+	Arrived []string `json:"arrived,omitempty"` // see [store.Begun.Arrived]
+
 	HasResponses bool `json:"has_responses,omitempty"` // it or an earlier run of the message has stored any
 
 	TruncationReported bool `json:"truncation_reported,omitempty"` // an attempt has failed with that reason

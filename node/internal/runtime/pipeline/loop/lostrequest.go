@@ -46,17 +46,18 @@ func (a *attempt) withLostRequest(err error) error {
 	return &named
 }
 
-// markArrived marks the request that an operator has confirmed, if it is one of a batch. It gets no response.
+// markArrived marks the requests of a batch that an operator has confirmed. They get no response.
 func (d *delivery) markArrived(items []*pipeline.Item, o *outlet) error {
 	arrived := d.progress.begun.Arrived
-	if arrived == "" {
+	if len(arrived) == 0 {
 		return nil
 	}
+	isOpen := func(id string) bool { return !slices.Contains(arrived, requestID(o, id)) }
 	for _, item := range items {
 		pending := dueFor(o, []*pipeline.Item{item}).resultIDs
 		confirmed := pending
-		if len(pending) != 1 || requestID(o, item.ID) != arrived {
-			confirmed = slices.DeleteFunc(slices.Clone(pending), func(id string) bool { return requestID(o, id) != arrived })
+		if len(pending) != 1 || isOpen(item.ID) {
+			confirmed = slices.DeleteFunc(slices.Clone(pending), isOpen)
 		}
 		for i, id := range confirmed {
 			if err := d.markReceived(item, o, id, i == len(pending)-1); err != nil {

@@ -116,8 +116,8 @@ type Begun struct {
 
 	RedactedKeys []string // the names of the business keys that must not be stored
 
-	MayConfirm bool   // a resend would continue the run without repeating the code of a caller
-	Arrived    string // the ID of a request without a response that an operator has confirmed, if any
+	MayConfirm bool     // a resend would continue the run without repeating the code of a caller
+	Arrived    []string // the IDs of the run's requests without a response that an operator has confirmed
 
 	Outdated string      // what a repeated input does with outdated records; empty for a new one
 	Targets  []*Identity // as last committed; nil if there are none
