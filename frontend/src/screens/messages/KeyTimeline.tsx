@@ -16,11 +16,6 @@ import { useKeyTimeline } from './queries'
 import { namesOf, Scope } from './Scope'
 import { CallDetail } from './Timeline'
 
-const catalogs = /\b(pg_attribute|information_schema\.|pragma_(table|index)_|sys\.(columns|indexes)|(all|user)_(tab|ind|cons)_col)/i
-
-/** Reading a table's structure says nothing about a key. The message's trace still has the call. */
-const readsCatalog = ({ target, error }: Span): boolean => !error && /^\s*select\b/i.test(target ?? '') && catalogs.test(target ?? '')
-
 export function KeyTimeline({ cluster, value }: { cluster: Cluster; value: string }) {
   const timeline = useKeyTimeline(cluster, value)
   return (
@@ -47,7 +42,7 @@ function Steps({ cluster, timeline: { key, messages, calls, more, coverage, scop
       {empty && !scope.waiting && <Blank title={t('businessKeys.none')}><p className="quiet">{t('businessKeys.none.help')}</p><a href={traceAt(cluster.id, key)}>{t('businessKeys.asCid')}</a></Blank>}
       {!empty && (
         <ol className="key-timeline" aria-label={t('place.messages')}>
-          {messages.map((one) => <Step key={one.id} cluster={cluster} message={one} calls={calls.filter((call) => call.message === one.id && !readsCatalog(call))} />)}
+          {messages.map((one) => <Step key={one.id} cluster={cluster} message={one} calls={calls.filter((call) => call.message === one.id)} />)}
         </ol>
       )}
       <Scope cluster={cluster} scope={scope} empty={empty} />

@@ -45,6 +45,24 @@ func TestDeclaredKeys(t *testing.T) {
 	}
 }
 
+func TestTimelineOmitsCatalogQueries(t *testing.T) {
+	for _, tc := range []struct {
+		statement, failure string
+		want               bool
+	}{
+		{"SELECT a.attname\n\tFROM pg_attribute a", "", true},
+		{"SELECT name FROM pragma_table_info(:name)", "", true},
+		{"SELECT name FROM pragma_table_info(:name)", "permission denied", false},
+		{"SELECT name FROM customers", "", false},
+		{"INSERT INTO audit SELECT * FROM information_schema.tables", "", false},
+	} {
+		span := messageapi.Span{Kind: string(trace.Outgoing), Target: tc.statement, Error: tc.failure}
+		if got := isOmittedFromTimeline(span); got != tc.want {
+			t.Errorf("%+v: got %v", tc, got)
+		}
+	}
+}
+
 func FuzzDeclaredKeys(f *testing.F) {
 	f.Add(`a.b\.c`, `[{"a":{"b.c":[1,"x",{"#text":"y"}]}}]`)
 	f.Fuzz(func(t *testing.T, path, input string) {

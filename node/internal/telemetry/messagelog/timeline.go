@@ -3,6 +3,7 @@ package messagelog
 import (
 	"cmp"
 	"context"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -99,10 +100,18 @@ func (l *Log) localTimeline(ctx context.Context, q listQuery) (out messageapi.Ti
 	l.setIDRange(&q)
 	q.stopAt = time.Now().Add(maxScanTime)
 	more, _, err := l.store.list(ctx, q, l.newMatcher(q), func(r *record) {
-		calls := slices.DeleteFunc(r.spans(l.cfg.Node, l.tag), func(s messageapi.Span) bool { return s.Kind != string(trace.Outgoing) })
+		calls := slices.DeleteFunc(r.spans(l.cfg.Node, l.tag), isOmittedFromTimeline)
 		out.Messages = append(out.Messages, l.messageOf(r, keyFilter(q.Key)))
 		out.Calls, out.More = append(out.Calls, calls[:min(len(calls), maxCallsPerMessage)]...), out.More || len(calls) > maxCallsPerMessage
 	})
 	out.More = out.More || more
 	return out, err
+}
+
+var catalogQuery = regexp.MustCompile(`(?is)^\s*select\b.*\b(pg_attribute|information_schema\.|pragma_(table|index)_|sys\.(columns|indexes)|(all|user)_(tab|ind|cons)_col)`)
+
+// isOmittedFromTimeline reports whether a span says nothing about a key: it is no outgoing call, or it has only read a
+// table's structure. The message's trace still has it.
+func isOmittedFromTimeline(s messageapi.Span) bool {
+	return s.Kind != string(trace.Outgoing) || s.Error == "" && catalogQuery.MatchString(s.Target)
 }
