@@ -346,7 +346,7 @@ async function orderToOpenAPI({ page, step, look, at, app, post, start, part, ap
     await counts(1, 1, 0, 0)
     await look('builder-openapi')
     await part('General')
-    await select('Business keys', 'id')
+    await page.locator('.mantine-Pill-label', { hasText: /^id$/ }).waitFor()
     await create('ship')
     const [key] = /\w{48}/.exec(await page.getByLabel('API key', { exact: true }).textContent())
     await page.getByText('Example request').click()

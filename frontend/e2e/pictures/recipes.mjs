@@ -137,9 +137,6 @@ export const recipes = {
     await fill('Path below the URL', '/orders')
     await fill('Example', '{"orderNo": "", "customer": "", "total": 1.5}')
     await select('Value of orderNo', 'id')
-    await part('General')
-    await select('Business keys', 'id')
-    await part('HTTP API')
     return 'Fields'
   }),
   'recipe-webhook-to-queue': recipe('Publish a webhook to a queue', 'events', async ({ paste, part, fill }) => {
