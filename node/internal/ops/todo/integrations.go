@@ -79,7 +79,7 @@ func (l *listing) addRejectedRecords(ctx context.Context, changed map[string]*to
 // addRecordsOf adds an integration's rejected records, and counts those that lack fields for its changed input.
 // The records that it does not read count like the last one that it does.
 func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, changed map[string]*todoapi.TodoItem) error {
-	own := &todoapi.TodoItem{Kind: todoapi.KindRejectedRecords, Action: todoapi.ActionCorrect, Role: odb.Operator}
+	own := &todoapi.TodoItem{Kind: todoapi.KindRejectedRecords, Action: todoapi.ActionCorrect}
 	last := own
 	var read, held int64
 	restoredAt := l.restoreTime(todoapi.SourceIntegrations)
@@ -119,6 +119,7 @@ func (l *listing) addRecordsOf(ctx context.Context, owner string, count int64, c
 	if len(own.Records) > 0 && !slices.ContainsFunc(own.Records, isCorrectable) {
 		own.Action = todoapi.ActionEdit
 	}
+	own.Role = roleFor(own.Action)
 	if own.Count > 0 {
 		l.add(*own, owner)
 	}

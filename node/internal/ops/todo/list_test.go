@@ -101,6 +101,24 @@ func wantItems(t *testing.T, s Sources, want ...string) []todoapi.TodoItem {
 	return list.Items
 }
 
+func TestRoleOfRejectedRecordsFollowsTheirAction(t *testing.T) {
+	t.Parallel()
+	for code, want := range map[string]struct {
+		action string
+		role   odb.Role
+	}{"column_type_differs": {"edit", odb.Developer}, "not_number": {"correct", odb.Operator}} {
+		s := emptySources(t, nil)
+		s.CountLetters = constant(map[string]int64{deadletter.RecordOwner("stock"): 1}, nil)
+		s.EachLetter = func(_ context.Context, _ deadletter.Query, visit func(deadletter.Letter) bool) error {
+			visit(deadletter.Letter{Service: "stock.run", At: start, Record: &deadletter.Record{Integration: "stock", Cause: base.NewCause(code)}})
+			return nil
+		}
+		if got := wantItems(t, s, "rejected_records "+want.action+" stock 1")[0].Role; got != want.role {
+			t.Errorf("%s: role %s, want %s", code, got, want.role)
+		}
+	}
+}
+
 func TestUnreadableStoresAreGaps(t *testing.T) {
 	t.Parallel()
 	s := emptySources(t, errors.New("cannot reach db:s3cret"))

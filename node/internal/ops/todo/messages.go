@@ -110,7 +110,6 @@ func (l *listing) addFailureGroup(ctx context.Context, g messageapi.FailureGroup
 		Count:   int64(count),
 		Since:   g.First,
 		Action:  actionFor(g.Sample),
-		Role:    odb.Operator,
 		Detail:  g.Sample.Error,
 		Service: g.Sample.Service,
 		Failure: &g,
@@ -135,9 +134,7 @@ func (l *listing) addFailureGroup(ctx context.Context, g messageapi.FailureGroup
 	if item.Action == todoapi.ActionFix && item.Reason == "" {
 		l.markMissingResults(ctx, &item)
 	}
-	if item.Action == todoapi.ActionFix || item.Action == todoapi.ActionEdit {
-		item.Role = odb.Developer
-	}
+	item.Role = roleFor(item.Action)
 	l.add(item, g.Cause)
 }
 

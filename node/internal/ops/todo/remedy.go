@@ -7,6 +7,7 @@ import (
 	"signalbox.internal/node/api/base"
 	"signalbox.internal/node/wire/messageapi"
 	"signalbox.internal/node/wire/todoapi"
+	"signalbox.internal/odb"
 )
 
 // The codes of the rejections that a correction of the content does not repair.
@@ -28,6 +29,14 @@ var (
 		"too_large_to_send",
 	}
 )
+
+// roleFor returns the role that may repair failed messages or rejected records with an action.
+func roleFor(action string) odb.Role {
+	if action == todoapi.ActionFix || action == todoapi.ActionEdit {
+		return odb.Developer
+	}
+	return odb.Operator
+}
 
 // actionForCause returns what repairs a rejection with a cause, which can be nil.
 func actionForCause(cause *base.Cause) string {
