@@ -13,6 +13,7 @@ func TestConsequencesOfNewDefinitions(t *testing.T) {
 	t.Parallel()
 	stored := maps.Clone(site)
 	stored["channel/open"], stored["channel/off"] = "path: /open, service: mail", "path: /off, service: mail, enabled: false"
+	stored["outgoing/db"] = "type: sql, driver: sqlite, database: b.db"
 	channel := func(members string) definitions { return definitions{"channel/new": "service: mail, " + members} }
 	const files, database = "transport: file, connection: files, ", "type: sql, driver: sqlite, database: a.db, "
 	checkCases(t, stored, map[string]editCase{
@@ -26,6 +27,7 @@ func TestConsequencesOfNewDefinitions(t *testing.T) {
 		"an open allowlist":     {channel("path: /new, allow_ips: [0.0.0.0/0]"), "channel_public", ""},
 		"an enabled public one": {definitions{"channel/off": "path: /off, service: mail"}, "channel_public", "channel off"},
 		"deleted files":         {channel(files + `file: {pattern: "*.xml", after: delete}`), "source_deletes_files", ""},
+		"deleted rows":          {channel("transport: sql, connection: db, sql: {table: t, mode: claim}"), "source_deletes_rows", "table t"},
 		"the same files":        {channel(files + `file: {pattern: "*.{a,b}, *.csv"}`), "source_shared", "same source as inbox"},
 		"a dropped table":       {definitions{"outgoing/new": database + `init: ["DROP TABLE t"]`}, "init_deletes", ""},
 	})

@@ -116,7 +116,6 @@ func (r *review) reviewSource(e edit) {
 	if addressOf(e.before) != addressOf(e.after) && (moves || after.Transport == "file") {
 		r.reviewCompetitors(e)
 	}
-	r.stateIf(!deletesRows(before) && deletesRows(after), e, sourceDeletesRows, "table", after.SQL.Table)
 	if before.Transport != after.Transport {
 		return
 	}
@@ -136,9 +135,10 @@ func (r *review) reviewSource(e edit) {
 	r.stateIf(losesSenders || r.rejectsFormerKeys(before.PGP.Decrypt, after.PGP.Decrypt), e, pgpKeysChange)
 }
 
-// reviewDeletion reports that a channel starts to delete files or mail.
+// reviewDeletion reports that a channel starts to delete files, mail or rows.
 func (r *review) reviewDeletion(e edit) {
-	_, after := specs[*odb.ChannelSpec](e)
+	before, after := specs[*odb.ChannelSpec](e)
+	r.stateIf(!deletesRows(before) && deletesRows(after), e, sourceDeletesRows, "table", after.SQL.Table)
 	r.stateIf(e.becomes("file.after", "delete"), e, sourceDeletesFiles, "connection", after.Connection)
 	r.stateIf(e.becomes("imap.after", "delete"), e, sourceDeletesMail, "connection", after.Connection)
 }
@@ -196,7 +196,7 @@ func (r *review) rejectsFormerKeys(before, after []string) bool {
 }
 
 func deletesRows(s *odb.ChannelSpec) bool {
-	return s.Transport == "sql" && s.SQL.Mode == "claim" && s.SQL.DoneColumn == ""
+	return s != nil && s.Transport == "sql" && s.SQL.Mode == "claim" && s.SQL.DoneColumn == ""
 }
 
 // forgetsProgress reports whether a channel loses its record of what it has processed.
