@@ -131,6 +131,7 @@ async function outdated({ page, step, look, at, api, fill, drop, rows, button, d
     drop('catalog-in', '4.csv', catalog('A,7', 'B,5'))
     await rows('catalog.db', 'SELECT SKU FROM catalog WHERE Price = 7')
     await at('/integrations/catalog')
+    await page.getByText('Later input has written its key.').waitFor()
     await button('Correct').click()
     await fill('Price', '6', dialog)
     await dialog.getByRole('button', { name: 'Resend' }).click()
