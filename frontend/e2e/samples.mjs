@@ -35,7 +35,7 @@ const hints = ({ address, secret, certificate, key, encryptedKey, pgp }) => ({
   'identity': { '/roles': { 'cn=readers,dc=example': 'viewer' }, '/connection': 'outgoing.ldap' },
   'job': { '/cron': '0 3 1 1 *' },
   'monitoring': { '/traces/cert': certificate, '/traces/key': key, '/traces/proxy/url': `http://${address}`, '/traces/proxy/username': 'ann' },
-  'notifier': { '/connection': 'outgoing.smtp', '/url': `http://${address}/${secret}` },
+  'notifier': { '/connection': 'outgoing.smtp', '/from': 'alerts@example.org', '/url': `http://${address}/${secret}` },
   'outgoing': { '/host': '127.0.0.1', '/port': Number(address.split(':')[1]) },
   'outgoing http': { '/url': `https://${address}/` },
   'outgoing kafka': { '/kafka/brokers': [address], '/kafka/sasl': 'plain' },
