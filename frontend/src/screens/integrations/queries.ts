@@ -14,9 +14,9 @@ export const useIntegration = (cluster: string, name: string): UseQueryResult<In
   useQuery({ ...live, gcTime: 0, queryKey: ['c', cluster, 'integrations', name], queryFn: ({ signal }) => api.showIntegration(cluster, { name }, { signal }) })
 
 /** A search can read every record, so the list is reloaded only when their number changes. */
-export const useRejected = (cluster: string, { name, unresolved, last }: IntegrationSummary, query: { q: string; after: string }): UseQueryResult<IntegrationRejectedRecords> =>
+export const useRejected = (cluster: string, { name, unresolved, total }: IntegrationSummary, query: { q: string; after: string }): UseQueryResult<IntegrationRejectedRecords> =>
   useQuery({
-    queryKey: ['c', cluster, 'integrations', name, 'rejected', query, unresolved, last?.cid, last?.state], gcTime: 0, placeholderData: keepPreviousData,
+    queryKey: ['c', cluster, 'integrations', name, 'rejected', query, unresolved, total.rejected], gcTime: 0, placeholderData: keepPreviousData,
     queryFn: ({ signal }) => api.listRejectedRecords(cluster, { name, ...query, limit: 50 }, { signal }),
   })
 
