@@ -3,6 +3,7 @@ package tests_test
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -270,7 +271,11 @@ func TestCopyODBAround(t *testing.T) {
 		if err != nil || herr != nil {
 			t.Fatal(err, herr)
 		}
-		return fmt.Sprintf("%+v %+v", s, h)
+		text, err := json.Marshal([]any{s, h})
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
 	}
 	moveODB(t, n, "postgres", dsn("postgres", pg), "a")
 	first := state()
