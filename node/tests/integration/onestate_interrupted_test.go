@@ -12,6 +12,7 @@ import (
 	"signalbox.internal/node/tests/kittest"
 	"signalbox.internal/node/wire"
 	"signalbox.internal/node/wire/messageapi"
+	"signalbox.internal/node/wire/topicapi"
 )
 
 func TestInterruptedResend(t *testing.T) {
@@ -55,6 +56,7 @@ func interruptResend(t *testing.T, source string, isDeadLetter bool) {
 	s.saveYAML(fmt.Sprintf(`{name: orders, source: %s, keys: {order: no}, targets: [{name: erp, connection: erp, http: {method: POST}, %s}]}`, source, orderFields))
 	s.Do(http.MethodPost, "/orders", `{"no":"K-1","qty":1}`, "Content-Type", "application/json")
 	id := s.unresolvedWith("K-1")
+	s.awaitEmptyBacklogs() // an unacknowledged message would be repeated after the crash
 	s.equal("the warning before the crash", s.tryResend(id, messageapi.Resend{DryRun: true}).MayRepeat, false)
 	if _, err := s.API.Call(t.Context(), messageapi.ResendMessages, wire.WithBody(messageapi.Resend{IDs: []string{id}, Key: "interrupted"})); err == nil {
 		t.Fatal("the node has survived the resend")
@@ -74,4 +76,16 @@ func interruptResend(t *testing.T, source string, isDeadLetter bool) {
 		s.resend(id, "")
 		s.targetsHave("K-1", "erp delivered")
 	}
+}
+
+func (s *site) awaitEmptyBacklogs() {
+	s.t.Helper()
+	s.becomes("the waiting messages", "0", func() (any, error) {
+		backlogs, err := s.API.List(s.t.Context(), topicapi.ListSubscriptions, wire.None{})
+		var depth int64
+		for _, backlog := range backlogs {
+			depth += backlog.Depth
+		}
+		return depth, err
+	})
 }
