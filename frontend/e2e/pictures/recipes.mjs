@@ -2,10 +2,10 @@
 import { builderDriver } from '../builderdriver.mjs'
 import { belowPipeline } from './crop.mjs'
 
-/** Opens the builder on a card of the gallery. */
-export async function openBuilder(studio, card, name) {
+/** Opens the builder on a card of the gallery, by default in the test cluster. */
+export async function openBuilder(studio, card, name, start = studio.clusters.test) {
   const { page, button, dialog } = studio
-  const cluster = await studio.clusters.test()
+  const cluster = await start(studio)
   const driver = builderDriver({ ...studio, at: cluster.at })
   await driver.start(card, name)
   const settings = page.locator('.builder-pane').first()
@@ -30,9 +30,9 @@ export async function openBuilder(studio, card, name) {
   }
 }
 
-/** `steps` can return the label of a setting that must be in view. */
-const recipe = (card, name, steps) => async (studio) => {
-  const builder = await openBuilder(studio, card, name)
+/** `steps` can return the label of a setting that must be in view. `start` returns the cluster. */
+export const recipe = (card, name, steps, start) => async (studio) => {
+  const builder = await openBuilder(studio, card, name, start)
   const label = await steps(builder)
   await builder.complete()
   await studio.page.setViewportSize({ width: 1280, height: 700 })
@@ -46,7 +46,7 @@ const invoice = `<invoice>
   <line><item>DIM-1</item><count>5</count></line>
 </invoice>`
 
-const admission = 'MSH|^~\\&|HIS|CLINIC|SIGNALBOX|CLINIC|20270301083000||ADT^A01|1001|P|2.5\nPID|1||P-4711||Sample^Alex||19800214'
+export const admission = 'MSH|^~\\&|HIS|CLINIC|SIGNALBOX|CLINIC|20270301083000||ADT^A01|1001|P|2.5\nPID|1||P-4711||Sample^Alex||19800214'
 
 async function fetchRows({ select, fill, button, page }, connection, query) {
   await select('Connection', connection)
