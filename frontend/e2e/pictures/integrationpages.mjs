@@ -83,6 +83,6 @@ export const integrationPages = {
       await page.locator('.rehearsal-counts').waitFor()
       return page.getByText('3 messages: 2 equal, 1 different').isVisible()
     }, 'all samples are rehearsed')
-    return withoutFocus(studio)
+    return (await withoutFocus(studio)).locator('.rehearsal')
   },
 }
