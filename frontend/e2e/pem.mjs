@@ -10,13 +10,13 @@ function der(tag, ...parts) {
 const sequence = (...parts) => der(0x30, ...parts)
 const oid = (hex) => der(6, Buffer.from(hex, 'hex'))
 
-/** A self-signed certificate for localhost and its key, in plain text and encrypted with a passphrase. */
-export function keyPair(passphrase) {
+/** A self-signed certificate for a host and its key, in plain text and encrypted with a passphrase. */
+export function keyPair(passphrase, host = 'localhost') {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   const ecdsaWithSHA256 = sequence(oid('2a8648ce3d040302'))
-  const name = sequence(der(0x31, sequence(oid('550403'), der(0x0c, 'localhost'))))
+  const name = sequence(der(0x31, sequence(oid('550403'), der(0x0c, host))))
   const validity = sequence(der(0x17, '200101000000Z'), der(0x18, '20991231000000Z'))
-  const altName = der(0xa3, sequence(sequence(oid('551d11'), der(4, sequence(der(0x82, 'localhost'))))))
+  const altName = der(0xa3, sequence(sequence(oid('551d11'), der(4, sequence(der(0x82, host))))))
   const body = sequence(der(0xa0, der(2, [2])), der(2, [1]), ecdsaWithSHA256, name, validity, name, publicKey.export({ type: 'spki', format: 'der' }), altName)
   const signed = sequence(body, ecdsaWithSHA256, der(3, [0], sign('sha256', body, privateKey)))
   return {

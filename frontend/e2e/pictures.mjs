@@ -12,12 +12,14 @@ import { join } from 'node:path'
 import { makeKit } from './kit.mjs'
 import { makeClusters } from './pictures/clusters.mjs'
 import { hosts } from './pictures/hosts.mjs'
+import { operations } from './pictures/operations.mjs'
 import { recipes } from './pictures/recipes.mjs'
 import { repairs, reverts } from './pictures/repairs.mjs'
 import { demo, incident, screens } from './pictures/screens.mjs'
+import { settings } from './pictures/settings.mjs'
 
 /** Each group changes what the earlier ones show. The incident is last, because its charts need minutes of traffic. */
-const pictures = { demo, ...recipes, ...repairs, ...screens, ...reverts, ...hosts, ...incident }
+const pictures = { demo, ...recipes, ...repairs, ...screens, ...reverts, ...hosts, ...settings, ...operations, ...incident }
 
 const [node, consoleProgram, folder, ...chosen] = process.argv.slice(2)
 for (const name of chosen) assert.ok(name in pictures, `there is no picture ${name}; there are ${Object.keys(pictures).join(', ')}`)

@@ -17,3 +17,6 @@ export async function pageOfHeight(page, height) {
   await page.setViewportSize({ width: 1200, height })
   return page.locator('main')
 }
+
+/** A window in which a long form needs no scrolling, and a page is no wider than the manual's text. */
+export const tallWindow = (page) => page.setViewportSize({ width: 1024, height: 1800 })

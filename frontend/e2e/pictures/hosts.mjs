@@ -1,4 +1,4 @@
-// The recovery of lost hosts: a restore, and a rescue with a replacement.
+// The setup of a host, and the recovery of lost hosts: a restore, and a rescue with a replacement.
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -34,6 +34,22 @@ function removeAfterPicture(studio, id, running) {
     await studio.app(`clusters/${id}`, { method: 'DELETE' })
     await Promise.all(running.map((host) => host.stop()))
   })
+}
+
+/** Fills in the form for the first node of a cluster, and returns its last field. */
+async function fillSetup(studio, cluster, network) {
+  const { page } = studio
+  const host = await startHost(studio)
+  studio.afterPicture.push(host.stop)
+  await page.getByRole('link', { name: 'Set up a host' }).click()
+  await pasteLink(studio, host)
+  const values = { 'Cluster name': cluster, 'Password for admin': password, 'Repeat password': password, 'Node name': `${cluster}-1` }
+  for (const [label, value] of Object.entries(values)) await page.getByLabel(label, { exact: true }).fill(value)
+  const last = page.getByRole('combobox', { name: 'Network between the nodes' })
+  await last.click()
+  await page.getByRole('option', { name: network }).click()
+  await last.blur()
+  return last
 }
 
 let backup
@@ -89,6 +105,8 @@ async function fillRescue(studio) {
 }
 
 export const hosts = {
+  'setup': async (studio) => setupForm(studio.page, await fillSetup(studio, 'depot', 'Wired')),
+  'setup-field-site': async (studio) => setupForm(studio.page, await fillSetup(studio, 'site7', 'Radio or VPN')),
   async restore(studio) {
     await fillRestore(studio)
     return setupForm(studio.page, studio.page.getByLabel('Node name', { exact: true }))
