@@ -109,6 +109,7 @@ export const hosts = {
   'setup-field-site': async (studio) => setupForm(studio.page, await fillSetup(studio, 'site7', 'Radio or VPN')),
   async restore(studio) {
     await fillRestore(studio)
+    await studio.page.getByRole('checkbox', { name: 'This host replaces the original cluster' }).check()
     return setupForm(studio.page, studio.page.getByLabel('Node name', { exact: true }))
   },
   async resume(studio) {

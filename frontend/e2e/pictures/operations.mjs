@@ -1,6 +1,7 @@
 // The dialogs and screens with which the manual administers a cluster, other than the forms of definitions.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { patience } from '../kit.mjs'
 import { signer } from '../upgrade.mjs'
 import { connect } from './clusters.mjs'
 import { between, tallWindow } from './crop.mjs'
@@ -13,7 +14,10 @@ async function open({ page, clusters }, path) {
   return cluster
 }
 
-const belowHeader = (page, last) => between(page.locator('main .head'), last)
+async function belowHeader(page, last) {
+  await last.waitFor() // until then, the header can be that of the previous screen
+  return between(page.locator('main .head'), last)
+}
 
 const blur = (page) => page.evaluate(() => document.activeElement.blur())
 
@@ -59,7 +63,7 @@ export const operations = {
     await studio.row(/Possible/).nth(2).waitFor()
     const [chooser] = await Promise.all([page.waitForEvent('filechooser'), button('Choose binaries…').click()])
     await chooser.setFiles([node, signature])
-    await page.getByText('signature verified').waitFor()
+    await page.getByText('signature verified').waitFor({ timeout: patience })
     await button('Upgrade 3 nodes').click({ trial: true })
     return belowHeader(page, page.locator('.panel').last())
   },
@@ -76,7 +80,7 @@ export const operations = {
     const { page, button } = studio
     const address = 'https://node-1.example:8183'
     // The app checks the test cluster instead of the address that is shown.
-    await intercept(studio, '**/api/clusters/parse', { postData: { link: studio.up.control } }, ({ exists: _, ...parsed }) => parsed)
+    await intercept(studio, '**/api/clusters/parse', { postData: { link: studio.up.control } }, (parsed) => ({ ...parsed, exists: undefined }))
     await tallWindow(page)
     await page.getByRole('link', { name: 'Add a cluster' }).first().click()
     await page.getByLabel('Connection link').fill(address)

@@ -82,7 +82,7 @@ export const settings = {
   'backup-schedule': form({
     needs: ({ put }) => put({ 'outgoing/file-server': { type: 'sftp', host: 'files.example', username: 'backup', password: placeholder, enabled: false } }),
     at: '/backup', link: 'New backup schedule', prepare: nextRuns, name: 'nightly',
-    values: { '/connection': 'file-server', '/passphrase': secret }, to: '/passphrase',
+    values: { '/connection': 'file-server', '/passphrase': secret }, to: '.when-aid',
   }),
   'notifier': form({
     at: '/notifiers', link: 'New notifier', name: 'operations',
@@ -103,7 +103,7 @@ export const settings = {
   'certificate-upload': form({ at: '/new/certificate', name: 'shop', values: { '/certificate': uploadCertificate }, to: '/key' }),
   'export-traces': form({
     at: '/d/monitoring',
-    values: { '/traces/endpoint': 'http://10.20.0.5:4318/v1/traces', '/traces/allow': ['10.20.0.0/16'], '/traces/one_in': '100' }, from: '/traces', to: '/traces',
+    values: { '/traces/endpoint': 'http://10.20.0.5:4318/v1/traces', '/traces/allow': ['10.20.0.0/16'] }, from: '/traces', to: '/traces/allow',
   }),
   'message-storage': form({ at: '/d/monitoring', values: { '/messages/redact': ['password', 'iban'] }, from: '/messages', to: '/messages/redact' }),
   'mcp-channel': form({ at: '/d/channel', link: 'New MCP channel for AI agents', name: 'agents', values: { '/mcp/tools': addTools }, from: '/mcp', to: '/mcp/tools' }),
