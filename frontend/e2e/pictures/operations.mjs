@@ -86,6 +86,7 @@ export const operations = {
     await page.getByLabel('Connection link').fill(address)
     await button('Check connection').click()
     const compared = page.getByRole('checkbox', { name: /I have compared the fingerprint/ })
+    await page.getByText('An address contains no fingerprint.').waitFor()
     await compared.check()
     return belowHeader(page, compared)
   },

@@ -119,7 +119,8 @@ function ByLink({ link, announced, onBack }: ByLinkProps) {
 /** What stands at the address, and whether it is who the link means. */
 function Certainty({ shown, fingerprint, announced }: { shown: Shown | undefined; fingerprint: string; announced: boolean }) {
   const good = shown?.matches === true && !announced
-  const mismatch = shown?.fingerprint ? t('add.differs') : t('add.noNode')
+  const unverified = shown?.fingerprint === fingerprint ? t('add.unverified') : t('add.differs')
+  const mismatch = shown?.fingerprint ? unverified : t('add.noNode')
   const title = good ? t('add.matches') : shown?.matches ? t('add.confirm') : shown?.reachable ? mismatch : t('add.unreachable')
   return (
     <div className={'box ' + (good ? '' : 'warn')}>
