@@ -25,6 +25,9 @@ type schema struct {
 	floats   bool // see Spec
 }
 
+// schemaURL is absolute, because the library resolves a relative one against the working directory, which may be gone.
+const schemaURL = "file:///schema.json"
+
 // compileSchema compiles raw; nil for no schema. References may only lead into
 // the schema itself: nothing is loaded from disk or network.
 func compileSchema(raw json.RawMessage, floats bool) (*schema, error) {
@@ -38,10 +41,10 @@ func compileSchema(raw json.RawMessage, floats bool) (*schema, error) {
 	c := jsonschema.NewCompiler()
 	c.AssertFormat()
 	c.UseLoader(jsonschema.SchemeURLLoader{})
-	if err := c.AddResource("schema.json", doc); err != nil {
+	if err := c.AddResource(schemaURL, doc); err != nil {
 		return nil, fmt.Errorf("read schema: %w", err)
 	}
-	compiled, err := c.Compile("schema.json")
+	compiled, err := c.Compile(schemaURL)
 	if err != nil {
 		return nil, fmt.Errorf("compile schema: %w", err)
 	}

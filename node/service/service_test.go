@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"os"
 	"runtime"
 	"strings"
 	"sync"
@@ -220,6 +221,21 @@ func TestSchemaMustNotLoadAnything(t *testing.T) {
 		if _, err := service.Prepare(&version{services: []service.Service{s}}); err == nil {
 			t.Errorf("the reference to %s was taken", ref)
 		}
+	}
+}
+
+func TestSchemaNeedsNoWorkingDirectory(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("a working directory cannot be deleted")
+	}
+	dir := t.TempDir()
+	t.Chdir(dir)
+	if err := os.Remove(dir); err != nil {
+		t.Fatal(err)
+	}
+	s := fn{service.Spec{Name: "s", Input: json.RawMessage(`{"$ref":"#/$defs/a","$defs":{"a":{"type":"object"}}}`)}, nil}
+	if _, err := service.Prepare(&version{services: []service.Service{s}}); err != nil {
+		t.Error(err)
 	}
 }
 
