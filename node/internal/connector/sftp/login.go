@@ -13,13 +13,20 @@ import (
 
 	"golang.org/x/crypto/ssh"
 
+	"signalbox.internal/node/api/failure"
 	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/platform/sshpin"
 	"signalbox.internal/odb/keypair"
+	"signalbox.internal/odb/message"
 	"signalbox.internal/odb/textfile"
 )
 
 var errPassword = errors.New("the server rejected the credentials")
+
+var hostKeyUnknown = message.Template{
+	Code: "sftp_host_key_unknown",
+	Text: "the server's host key is not trusted yet; verify its fingerprint {key} with the server's operator, then enter it in the connection",
+}
 
 // passwordMethods avoids sending a wrong password twice in one login, which counts as two failures
 // at the server. A few servers offer the method "password" but accept only "keyboard-interactive",
@@ -77,7 +84,8 @@ func (l *link) authenticate(ctx context.Context) (*ssh.Client, error) {
 
 func hostKeyError(mismatch *sshpin.MismatchError, configured bool) error {
 	if !configured {
-		return fmt.Errorf("unknown host key %s; verify the fingerprint with the server's operator, then set sftp.host_key to it", mismatch.Keys[0])
+		text := fmt.Sprintf("unknown host key %s; verify the fingerprint with the server's operator, then set sftp.host_key to it", mismatch.Keys[0])
+		return failure.New(text, hostKeyUnknown.New("key", mismatch.Keys[0]).Cause)
 	}
 	return fmt.Errorf("%w; verify the fingerprint with the server's operator, then add it to sftp.host_key", mismatch)
 }

@@ -21,6 +21,7 @@ import (
 
 	"signalbox.internal/build/testkit"
 	"signalbox.internal/build/testservers"
+	"signalbox.internal/node/internal/connector"
 	"signalbox.internal/node/internal/connector/connectortest"
 	"signalbox.internal/node/internal/connector/sftp"
 )
@@ -62,6 +63,10 @@ func TestHostKeysAndPrivateKeys(t *testing.T) {
 	s := testservers.OpenSSH(t)
 	first, second := s.Fingerprints["ed25519"], s.Fingerprints["ecdsa"]
 	wantPing(t, withKey(t, s, ""), "login failed", "unknown host key "+first, "sftp.host_key")
+	_, unknown := withKey(t, s, "").Ping(t.Context(), "c")
+	if cause := connector.Classify(unknown); !cause.Is("sftp_host_key_unknown") || !strings.HasPrefix(cause.Params["key"], first) {
+		t.Errorf("the cause of an unknown host key: %+v", cause)
+	}
 	wantPing(t, withKey(t, s, `,"host_key":"SHA256:old"`), "has changed", first, second, "sftp.host_key")
 	wantPing(t, withKey(t, s, `,"host_key":"SHA256:old, `+second+`="`))
 
