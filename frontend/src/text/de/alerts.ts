@@ -25,7 +25,7 @@ export const alerts = {
   'alerts.events.time': 'Zeit',
   'alerts.events.undelivered': 'Die Benachrichtigung wurde nicht zugestellt. Senden Sie eine Testnachricht.',
   'alerts.firing': 'Aktiv',
-  'alerts.help': 'Der Cluster löst Alarme aus und benachrichtigt auch bei geschlossener App.',
+  'alerts.help': 'Ein Cluster auf eigenen Hosts löst Alarme aus und benachrichtigt auch bei geschlossener App.',
   'alerts.history': 'Ereignisse anzeigen',
   'alerts.incident': 'Vorfall',
   'alerts.mute': 'Stummschalten',

@@ -24,7 +24,7 @@ export const alerts = {
   'alerts.events.time': 'Time',
   'alerts.events.undelivered': 'The notification was not delivered. Test the notifier.',
   'alerts.firing': 'Firing',
-  'alerts.help': 'The cluster raises alerts and sends notifications even while this app is closed.',
+  'alerts.help': 'A cluster on its own hosts raises alerts and sends notifications even while this app is closed.',
   'alerts.history': 'Show events',
   'alerts.incident': 'Incident',
   'alerts.mute': 'Mute',
