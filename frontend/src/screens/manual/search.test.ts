@@ -87,6 +87,14 @@ it.each([
   expect(tasks.map(({ section }) => `${section.title}: ${section.heading}`).join('\n')).toMatch(subject)
 })
 
+it.each([
+  ['maximum message size', 'reference/guarantees/delivery#maximum-message-size'],
+  ['audit log', 'reference/access#audit-log'],
+  ['firewall ports', 'start/install#ports'],
+])('"%s" finds %s among the first three results', (question, address) => {
+  expect(found(manual, question).slice(0, 3)).toContain(address)
+})
+
 it('every section has the anchor of its rendered heading', async () => {
   for (const [name, path] of pages) {
     const markdown = await loadMarkdown(name) ?? ''
