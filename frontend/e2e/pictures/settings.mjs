@@ -17,19 +17,21 @@ const secret = async ({ page, field }, pointer) => {
 
 const boxOf = (page, pointer) => page.locator(`[data-pointer="${pointer}"]`)
 
-/** Enters a text, a list, a map or `true`, or calls a function that operates the field. */
-async function enter(studio, pointer, value) {
-  const { page, field } = studio
+async function addEntries({ page, field }, pointer, entries) {
   const box = boxOf(page, pointer)
-  const add = box.getByRole('button', { name: 'Add', exact: true })
-  if (typeof value === 'function') return value(studio, pointer)
-  if (typeof value === 'string') return field(pointer).fill(value)
-  if (value === true) return field(pointer).check({ force: true })
-  for (const [key, text] of Object.entries(value)) {
-    if (!Array.isArray(value)) await box.locator('input').last().fill(key)
-    await add.click()
+  for (const [key, text] of Object.entries(entries)) {
+    if (!Array.isArray(entries)) await box.locator('input').last().fill(key)
+    await box.getByRole('button', { name: 'Add', exact: true }).click()
     await field(`${pointer}/${key}`).fill(text)
   }
+}
+
+/** Enters a text, a list, a map or `true`, or calls a function that operates the field. */
+function enter(studio, pointer, value) {
+  if (typeof value === 'function') return value(studio, pointer)
+  if (typeof value === 'string') return studio.field(pointer).fill(value)
+  if (value === true) return studio.field(pointer).check({ force: true })
+  return addEntries(studio, pointer, value)
 }
 
 /**
