@@ -16,6 +16,8 @@ func TestConsequencesOfNewDefinitions(t *testing.T) {
 	stored["outgoing/db"] = "type: sql, driver: sqlite, database: b.db"
 	channel := func(members string) definitions { return definitions{"channel/new": "service: mail, " + members} }
 	const files, database = "transport: file, connection: files, ", "type: sql, driver: sqlite, database: a.db, "
+	const deletes = "service: mail, " + files + `file: {pattern: "*.edi", after: delete}`
+	stored["channel/idle"] = deletes + ", enabled: false"
 	checkCases(t, stored, map[string]editCase{
 		"a credential":          {change: channel("path: /new, security: [acme]")},
 		"an allowlist":          {change: channel("path: /new, allow_ips: [10.0.0.0/8]")},
@@ -27,6 +29,7 @@ func TestConsequencesOfNewDefinitions(t *testing.T) {
 		"an open allowlist":     {channel("path: /new, allow_ips: [0.0.0.0/0]"), "channel_public", ""},
 		"an enabled public one": {definitions{"channel/off": "path: /off, service: mail"}, "channel_public", "channel off"},
 		"deleted files":         {channel(files + `file: {pattern: "*.xml", after: delete}`), "source_deletes_files", ""},
+		"deleted files again":   {definitions{"channel/idle": deletes}, "source_deletes_files", "channel idle"},
 		"deleted rows":          {channel("transport: sql, connection: db, sql: {table: t, mode: claim}"), "source_deletes_rows", "table t"},
 		"the same files":        {channel(files + `file: {pattern: "*.{a,b}, *.csv"}`), "source_shared", "same source as inbox"},
 		"a dropped table":       {definitions{"outgoing/new": database + `init: ["DROP TABLE t"]`}, "init_deletes", ""},

@@ -19,7 +19,7 @@ func (r *review) reviewStart(e edit) {
 		return
 	}
 	r.stateIf(exposureOf(e.after) == everyone, e, channelPublic)
-	r.reviewDeletion(e)
+	r.reviewDeletion(edit{kind: e.kind, name: e.name, after: e.after}) // a disabled channel has deleted nothing
 	r.reviewCompetitors(e)
 }
 

@@ -154,7 +154,7 @@ func (l *Ledger) begin(ctx context.Context, c *service.Call, in store.Start) (ou
 	return out, err
 }
 
-// begun describes an attempt as far as its header does.
+// begun describes an attempt before its input is placed and its targets are read.
 func (l *Ledger) begun(a *attempt) store.Begun {
 	return store.Begun{
 		Run: a.ID, Time: a.Time.UTC().Truncate(time.Millisecond).Format(time.RFC3339Nano), Resumed: a.hasMarks(), Durable: true, Remembers: true,
