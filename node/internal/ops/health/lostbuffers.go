@@ -46,7 +46,7 @@ func possibleLosses(snap *odb.Snapshot, past edits, m odb.Member, last datedRepo
 			gap.From = last.at
 		}
 		gap.From = instant.Earliest(gap.From, gap.To)
-		all = append(all, removedBuffer{NodeID: m.ID, Channel: c.Name, At: m.Removed, Text: gap.String()})
+		all = append(all, removedBuffer{NodeID: m.ID, Channel: c.Name, At: m.Removed, Text: gap.String(), From: gap.From})
 	}
 	return all
 }

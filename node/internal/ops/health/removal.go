@@ -29,6 +29,10 @@ type removedBuffer struct {
 	Text    string    `json:"text"`
 
 	Gap *readings.Gap `json:"gap,omitempty"` // if the node had reported it; earlier releases omit it
+
+	// Earlier releases omit these too.
+	Node string    `json:"node,omitempty"` // the name of the node that had reported Gap
+	From time.Time `json:"from,omitzero"`  // the start of a lost backlog
 }
 
 func (b removedBuffer) expired(now time.Time) bool { return now.Sub(b.At).Abs() > readings.ReportGaps }
@@ -84,7 +88,7 @@ func (m *Monitor) buffersOf(ctx context.Context, snap *odb.Snapshot, v member.Vi
 	for _, c := range readingChannels(snap) {
 		if count, oldest := r.backlogOf(c); count > 0 {
 			gap := readings.Gap{From: oldest, To: now, Cause: fmt.Sprintf("node %s was removed with %s in its buffer", v.Name, plural(count, "reading"))}
-			all = append(all, removedBuffer{NodeID: v.ID, Channel: c.Name, At: now, Text: gap.String()})
+			all = append(all, removedBuffer{NodeID: v.ID, Channel: c.Name, At: now, Text: gap.String(), From: gap.From})
 		}
 	}
 	return all
@@ -100,7 +104,8 @@ func (m *Monitor) lastReport(nodeID string) datedReport {
 func gapsOf(v member.View, r report) (all []removedBuffer) {
 	for _, c := range r.Channels {
 		for _, gap := range c.Gaps {
-			all = append(all, removedBuffer{NodeID: v.ID, Channel: c.Channel, At: gap.Reported, Text: fmt.Sprintf("%s, on node %s", gap, v.Name), Gap: &gap})
+			text := readings.NodeGap{Gap: gap, Node: v.Name}.String()
+			all = append(all, removedBuffer{NodeID: v.ID, Channel: c.Channel, At: gap.Reported, Text: text, Gap: &gap, Node: v.Name})
 		}
 	}
 	return all

@@ -8,7 +8,13 @@ import (
 	"signalbox.internal/node/internal/platform/instant"
 	"signalbox.internal/node/internal/traffic/consumer"
 	"signalbox.internal/node/wire/healthapi"
+	"signalbox.internal/odb/message"
 )
+
+var messagesMissing = message.Template{
+	Code: "messages_missing",
+	Text: "messages may be missing from before {at}, when the source found a gap; ask the sender to resend them",
+}
 
 // observeLostMessages reports the gaps that a channel's source has found, the newest first.
 func (e *evaluation) observeLostMessages(name string, all []consumer.Observation) {
@@ -26,5 +32,6 @@ func (e *evaluation) observeLostMessages(name string, all []consumer.Observation
 		o.Since, o.Latest = instant.Earliest(o.Since, gap.Found), instant.Latest(o.Latest, gap.Found)
 	}
 	o.Value, o.Detail = float64(len(gaps)), strings.Join(reasons, "; ")
+	o.Cause = messagesMissing.New("at", timeParam(o.Latest)).Cause
 	e.add(o)
 }

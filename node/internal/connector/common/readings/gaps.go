@@ -15,6 +15,8 @@ const (
 	maxGaps    = 20
 	// minInterruption is the longest orderly restart or handover of a polling channel that is not a gap.
 	minInterruption = 5 * time.Second
+	// maxUnrecorded is how long a node can poll after the last time that it has stored.
+	maxUnrecorded = saveEvery + SyncEvery
 )
 
 // The causes of gaps. They are stored.
@@ -42,6 +44,10 @@ type Gap struct {
 	Open     bool      `json:"open,omitempty"`     // it may still grow, so its stored form may be outdated
 	AtLeast  bool      `json:"at_least,omitempty"` // a crash has interrupted the count of Readings
 	Possible bool      `json:"possible,omitempty"` // a broker has queued the messages, unless its queue was full
+
+	EarlyStart bool `json:"early_start,omitempty"` // From is the last stored time before a crash, not that of a reading
+	// Alive is set if another node may have taken over before To. It is when this node was last known to poll.
+	Alive time.Time `json:"alive,omitzero"`
 }
 
 // String rounds the period outward to whole seconds.
@@ -62,6 +68,7 @@ func (g Gap) String() string {
 func (g Gap) join(later Gap) Gap {
 	later.From, later.To, later.Readings = instant.Earliest(g.From, later.From), instant.Latest(g.To, later.To), g.Readings+later.Readings
 	later.AtLeast, later.Possible = later.AtLeast || g.AtLeast, later.Possible && g.Possible
+	later.EarlyStart = later.EarlyStart || g.EarlyStart
 	return later
 }
 
@@ -174,7 +181,7 @@ func (b *Buffer) endOngoing() {
 
 // latestCrash is the latest time at which the process that stored h can have crashed.
 func (h history) latestCrash(now time.Time) time.Time {
-	return instant.Earliest(now, h.Alive.Add(saveEvery+SyncEvery))
+	return instant.Earliest(now, h.Alive.Add(maxUnrecorded))
 }
 
 // restore continues from the history of the previous process, whose memory is lost.
@@ -183,6 +190,7 @@ func (b *Buffer) restore(h history) {
 	for i, g := range h.Gaps {
 		if g.Open {
 			h.Gaps[i].To, h.Gaps[i].Open, h.Gaps[i].AtLeast = instant.Latest(g.To, h.latestCrash(b.store.now())), false, true
+			h.Gaps[i].Alive = h.Alive
 		}
 	}
 	b.history = h
@@ -209,12 +217,15 @@ func (b *Buffer) resume() {
 	s, subscribes := b.spec.Settings.(Subscriber)
 	if h := b.history; subscribes && !h.Polled.IsZero() {
 		// The changes of the last interval may not have been sent.
-		b.ongoing = &Gap{From: h.Polled.Add(-s.PollInterval()), Cause: h.Cause, Open: true}
+		b.ongoing = &Gap{From: h.Polled.Add(-s.PollInterval()), Cause: h.Cause, Open: true, EarlyStart: b.startsEarly()}
 		b.extendOngoing()
 		return
 	}
-	b.endInterruption(b.store.now())
+	b.endInterruption(b.store.now(), time.Time{})
 }
+
+// startsEarly reports whether a crash has left no record of the last reading.
+func (b *Buffer) startsEarly() bool { return b.history.Cause == causeCrash && b.file == nil }
 
 func (b *Buffer) stopPolling() {
 	b.checkSuspension() // a process that resumes can lose its lease before the next periodic check
@@ -259,12 +270,12 @@ func (q *Queue) Delayed(delay time.Duration) {
 	}
 }
 
-// endInterruption records the time without polling as a gap, unless it was orderly and short.
-func (b *Buffer) endInterruption(end time.Time) {
+// endInterruption records the time without polling as a gap, unless it was orderly and short. For alive, see [Gap].
+func (b *Buffer) endInterruption(end, alive time.Time) {
 	if b.fromBroker() {
 		b.endBrokerInterruption(end)
 	} else if h := b.history; !h.Polled.IsZero() && (h.Cause == causeCrash || end.Sub(h.Polled).Abs() > b.tolerance()) {
-		b.addGap(Gap{From: h.Polled, To: end, Cause: h.Cause}, false)
+		b.addGap(Gap{From: h.Polled, To: end, Cause: h.Cause, EarlyStart: b.startsEarly(), Alive: alive}, false)
 	}
 }
 
@@ -298,9 +309,9 @@ func (b *Buffer) standby(renewed time.Time) {
 	case b.fromBroker(): // the node that took over has got the queued messages
 		b.flowState = flowState{}
 	case b.history.Cause == causeCrash: // the node that took over reports the time after the crash
-		b.endInterruption(b.history.latestCrash(b.store.now()))
+		b.endInterruption(b.history.latestCrash(b.store.now()), instant.Latest(b.history.Alive, b.history.Polled))
 	case b.history.Cause == causeLease:
-		b.endInterruption(b.store.now())
+		b.endInterruption(b.store.now(), b.history.Polled)
 	}
 	b.history.Polled, b.history.Cause = renewed, causeTakeover
 }

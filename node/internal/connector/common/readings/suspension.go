@@ -34,6 +34,6 @@ func (b *Buffer) checkSuspension() {
 	b.awake = time.Now()
 	if idle > b.tolerance() {
 		now := b.store.now()
-		b.addGap(Gap{From: now.Add(-idle), To: now, Cause: causeSuspended}, false)
+		b.addGap(Gap{From: now.Add(-idle), To: now, Cause: causeSuspended, Alive: now.Add(-idle)}, false)
 	}
 }

@@ -43,6 +43,8 @@ var (
 		"output_column_missing.field":    false, // it comes from the record
 		"possible_gap.from":              true,
 		"possible_gap.to":                true,
+		"readings_missing.from":          true,
+		"readings_missing.to":            true,
 		"segment_ambiguous.each":         true,
 		"segment_ambiguous.name":         true,
 		"segment_missing.each":           true,
