@@ -1,5 +1,6 @@
 // The summary of Home. Every chip counts clusters.
 import { stateOf } from '../../api/reachability'
+import { inSync } from '../../api/status'
 import type { Cluster } from '../../api/types'
 import type { Key } from '../../text'
 import type { HomeDrift } from './useDrifts'
@@ -26,7 +27,7 @@ export function chips(clusters: readonly Cluster[], drifts?: ReadonlyMap<string,
     chip('unsupported', 'home.unsupportedN', 'unknown', (one) => stateOf(one) === 'unsupported'),
     chip('warning', 'home.warningN', 'unknown', (one) => stateOf(one) === 'warning'),
     chip('partners', 'home.partnersN', 'down', (one) => !!one.status?.status.connections_down?.length),
-    chip('level', 'home.notLevelN', 'unknown', (one) => one.status?.status.level === false),
+    chip('level', 'home.notLevelN', 'unknown', (one) => inSync(one.status?.status) === false),
     chip('drift', 'promoted.changedN', 'unknown', (one) => !!drifts?.get(one.id)?.summary?.changed),
     chip('signedOut', 'home.signedOutN', '', (one) => !one.signed_in_as),
     chip('ok', 'home.healthyN', 'up', (one) => stateOf(one) === 'ok'),

@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react'
 import { currentHealth, stateOf } from '../../api/reachability'
 import { sees } from '../../api/role'
+import { hasHistory, inSync } from '../../api/status'
 import type { Cluster, FiguresRange, Status } from '../../api/types'
 import { StartButton } from '../../shared/demo/local'
 import { FindingList } from '../../shared/health/FindingList'
@@ -56,9 +57,9 @@ export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefin
     { id: 'errors', title: t('column.errorRate'), align: 'right', width: 73, value: (row) => recent(row)?.errors_per_second, show: (row) => figure(row, 'services', shown(recent(row)?.errors_per_second), (recent(row)?.errors ?? 0) > 0, sees(row, 'support') ? failedAt(row.id) : undefined) },
     { id: 'p99', title: t('column.p99'), align: 'right', width: 62, value: (row) => recent(row)?.p99_ms, show: (row) => figure(row, 'services', recent(row) && recent(row)?.count !== 0 ? shown(recent(row)?.p99_ms) : undefined) },
     { id: 'revision', title: t('column.revision'), align: 'right', width: 104, value: (row) => known(row)?.revision, show: (row) => <Revision row={row} /> },
-    { id: 'level', title: t('column.level'), width: 84, value: (row) => level(row), options: [t('home.level'), t('home.notLevel')], show: (row) => figure(row, 'nodes', level(row), known(row)?.level === false) },
-    { id: 'change', title: t('column.updated'), width: 86, value: (row) => known(row)?.last_change?.at, show: (row) => (known(row) ? figure(row, 'history', <Ago at={known(row)?.last_change?.at} />) : '') },
-    { id: 'backup', title: t('column.backup'), width: 95, value: (row) => known(row)?.last_backup?.at, show: (row) => (known(row) ? <Ago at={known(row)?.last_backup?.at} /> : '') },
+    { id: 'level', title: t('column.level'), width: 84, value: (row) => level(row), options: [t('home.level'), t('home.notLevel'), t('status.unknown')], show: (row) => figure(row, 'nodes', level(row), inSync(known(row)) === false) },
+    { id: 'change', title: t('column.updated'), width: 86, value: (row) => known(row)?.last_change?.at, show: (row) => figure(row, 'history', last(row, 'last_change')) },
+    { id: 'backup', title: t('column.backup'), width: 95, value: (row) => known(row)?.last_backup?.at, show: (row) => last(row, 'last_backup') ?? '' },
     { id: 'environment', title: t('column.environment'), value: (row) => row.environment, width: 110 },
     { id: 'tag', title: t('column.tag'), value: (row) => row.tag, width: 100 },
     { id: 'account', title: t('column.account'), value: (row) => row.signed_in_as, width: 110, show: (row) => row.signed_in_as || <a className="plainly quiet" tabIndex={-1} href={href(['c', row.id, 'sign-in'])}>{t('home.signedOut')}</a> },
@@ -70,7 +71,18 @@ export function columnsOfHome(lastHour: (row: Cluster) => FiguresRange | undefin
   ]
 }
 
-const level = (row: Cluster) => (known(row) === undefined ? undefined : known(row)?.level ? t('home.level') : t('home.notLevel'))
+function level(row: Cluster): string | undefined {
+  const synced = inSync(known(row))
+  if (synced === undefined) return known(row) && t('status.unknown')
+  return t(synced ? 'home.level' : 'home.notLevel')
+}
+
+/** The age of the last change or backup. */
+function last(row: Cluster, event: 'last_change' | 'last_backup'): ReactNode {
+  const status = known(row)
+  if (!status) return undefined
+  return status[event] || hasHistory(status) ? <Ago at={status[event]?.at} /> : <span className="quiet" title={t('figures.away')}>{t('status.unknown')}</span>
+}
 
 /** The distinct versions of a cluster's nodes. */
 const versionsOf = (row: Cluster) => [...new Set([known(row)?.version, ...row.status?.nodes.map((one) => one.version) ?? []])].filter(Boolean).join(', ')
@@ -89,13 +101,14 @@ function Name({ row }: { row: Cluster }) {
 }
 
 function State({ row }: { row: Cluster }) {
-  const backup = known(row)?.last_backup?.at
+  const status = known(row)
+  const backup = status?.last_backup?.at
   const counts = row.state === 'up' && !!row.signed_in_as && known(row)?.nodes
   return (
     <>
       <ClusterHealthMark cluster={row} status={known(row)} />
       <span className="home-second">{counts ? t('home.nodesUp', { up: counts.up, n: counts.up + counts.down + counts.unknown }) : <For at={row.since} />}</span>
-      {known(row) && <span className="home-second"><span className="cut">{backup ? <>{t('home.backup')} <Ago at={backup} /></> : t('home.noBackup')}</span></span>}
+      {status && <span className="home-second"><span className="cut">{backup ? <>{t('home.backup')} <Ago at={backup} /></> : t(hasHistory(status) ? 'home.noBackup' : 'home.backupUnknown')}</span></span>}
     </>
   )
 }
@@ -116,6 +129,7 @@ function Findings({ row }: { row: Cluster }) {
 function Revision({ row }: { row: Cluster }) {
   const status = known(row)
   if (!status) return ''
+  if (inSync(status) === undefined) return figure(row, 'history', shown(status.revision))
   return <span title={level(row)}>{figure(row, 'history', shown(status.revision))} {figure(row, 'nodes', status.level ? '✓' : <><span aria-hidden>≠ </span>{t('home.notLevel')}</>, !status.level)}<span className="sr">{level(row)}</span></span>
 }
 

@@ -1,4 +1,5 @@
 // Facts about a cluster that are rarely needed, in a fold.
+import { hasHistory, inSync } from '../../api/status'
 import type { Cluster, Status } from '../../api/types'
 import { databaseLabel } from '../../shared/form/choices'
 import { FloatingAt, Keepers } from '../../shared/nodes/Keepers'
@@ -11,13 +12,13 @@ import { bytes, number, t } from '../../text'
 
 export function Details({ cluster, status, at }: { cluster: Cluster; status: Status; at: string }) {
   const { last_change: change, last_backup: backup, odb } = status
-  const absent = (text: string) => <span className="quiet">{odb.state === 'up' ? text : t('figures.away')}</span>
+  const absent = (text: string) => <span className="quiet">{hasHistory(status) ? text : t('figures.away')}</span>
   return (
     <details className="fold">
       <summary>{t('overview.details')}</summary>
       <dl className="facts">
         <dt>{t('overview.read')}</dt><dd><Ago at={at} /></dd>
-        <dt>{t('column.revision')}</dt><dd><a href={href(['c', cluster.id, 'history'])}>{number(status.revision)}</a> · {status.level ? t('home.level') : t('home.notLevel')}</dd>
+        <dt>{t('column.revision')}</dt><dd><a href={href(['c', cluster.id, 'history'])}>{number(status.revision)}</a>{inSync(status) !== undefined && <> · {t(status.level ? 'home.level' : 'home.notLevel')}</>}</dd>
         <dt>{t('figures.change')}</dt>
         <dd>{change ? <><Ago at={change.at} /> <span className="quiet" title={change.reason}>{t('figures.change.by', { name: actorLabel(change.by), revision: change.revision })}</span></> : absent(t('figures.change.none'))}</dd>
         <dt>{t('figures.backup')}</dt>

@@ -1,6 +1,6 @@
 // One cluster at a glance: its decisions, its problems, its integrations and its traffic.
 import { lazy, Suspense } from 'react'
-import { useOverview, useStatus } from '../../api/status'
+import { inSync, useOverview, useStatus } from '../../api/status'
 import { countTodo, useTodo, useWaitingRollouts } from '../../api/todo'
 import type { Cluster, Status } from '../../api/types'
 import { useFigures } from '../../shared/chart/queries'
@@ -54,7 +54,7 @@ function Summary({ cluster, status, isCurrent }: { cluster: Cluster; status: Sta
     <div className="quiet overview-summary">
       {!isCurrent && <>{t('home.known')} · </>}
       <a href={href(['c', cluster.id, 'nodes'])}>{t('column.nodes')}: {t('overview.nodes', { ...status.nodes })}</a>
-      {!status.level && <> · {t('home.notLevel')}</>}
+      {inSync(status) === false && <> · {t('home.notLevel')}</>}
       {status.problems === 0 && <> · {t('overview.noProblems')}</>}
     </div>
   )

@@ -64,6 +64,7 @@ export const clusters = {
   'home.alertsN': 'Probleme ({n})',
   'home.all': { one: '{n} Cluster', other: '{n} Cluster' },
   'home.backup': 'Sicherung',
+  'home.backupUnknown': 'Sicherung unbekannt',
   'home.criticalN': '{n} kritisch',
   'home.downN': '{n} nicht erreichbar',
   'home.empty': 'Noch keine Cluster',

@@ -63,6 +63,7 @@ export const clusters = {
   'home.alertsN': 'Problems ({n})',
   'home.all': { one: '{n} cluster', other: '{n} clusters' },
   'home.backup': 'Backup',
+  'home.backupUnknown': 'Backup unknown',
   'home.criticalN': '{n} critical',
   'home.downN': '{n} unreachable',
   'home.empty': 'No clusters yet',
