@@ -44,3 +44,19 @@ func TestShowDoesNotAffectValidation(t *testing.T) {
 		t.Errorf("got %s, %v; want the hidden field allow to be stored", stored, err)
 	}
 }
+
+func TestOAuthFormFollowsTheGrant(t *testing.T) {
+	t.Parallel()
+	fields := map[string]Field{}
+	for _, f := range Fields(&SecuritySpec{}) {
+		fields[f.Name] = f
+	}
+	for name, grant := range map[string]string{"refresh_token": GrantRefreshToken, "consent": GrantAuthorizationCode, "user": GrantPassword} {
+		if got, want := fields[name].show, "grant="+grant; got != want {
+			t.Errorf("%s is shown with %q, want %q", name, got, want)
+		}
+	}
+	if rank := fields["grant"].rank; rank == nil || *rank != 1 {
+		t.Error("the grant lacks rank 1, so required fields precede it")
+	}
+}
