@@ -12,6 +12,7 @@ import { Failed, Shown } from '../../../shared/ui/states'
 import { type Key, t, time } from '../../../text'
 import { useEditing } from './context'
 import { type Draft, put } from './draft'
+import { missingFields } from './missing'
 import { sourceKind } from './parts'
 import { pathLabel, pathOptions } from './paths'
 import { originOf } from './sync'
@@ -138,8 +139,7 @@ function MessageSelect({ cluster, onChange }: { cluster: string; onChange: (id: 
 export function ShapeChanges() {
   const { draft: { analysis, opened, model }, edit } = useEditing()
   const { added = [], removed = [], renamed = {} } = analysis ?? {}
-  const uses = JSON.stringify([model.steps, model.keys, model.targets])
-  const missing = opened ? removed : removed.filter((path) => uses.includes(JSON.stringify(path).slice(1, -1)))
+  const missing = missingFields({ analysis, opened, model })
   if (missing.length === 0 && (!opened || added.length === 0)) return null
   const without = (draft: Draft, from: string, to = '') => put(draft, ['analysis'], { ...analysis, removed: removed.filter((one) => one !== from), added: added.filter((one) => one !== to) })
   const replace = (from: string, to: string) => edit((now) => ({ ...without(now, from, to), renames: [...now.renames, { from, to }] }))

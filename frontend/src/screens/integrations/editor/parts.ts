@@ -56,10 +56,17 @@ function stepDetail({ filter, check, group, changed, name }: IntegrationStep): s
   return condition ? conditionText(condition) : (group?.by ?? changed?.key)?.map(pathLabel).join(', ') ?? (name && `$${name}`)
 }
 
-function targetDetail({ when, otherwise, sql, http, soap, file, mail, publish, reply, connection }: IntegrationTarget): string | undefined {
+function destinationText({ name, when, otherwise, sql, http, soap, file, mail, publish, hl7, reply, connection }: IntegrationTarget): string | undefined {
   const route = when ? conditionText(when) : otherwise ? optionText('routing', 'otherwise') : undefined
   if (reply) return [reply.status ?? 200, route].filter(Boolean).join(': ')
-  return [route, sql?.table, http?.path, soap?.operation, file && connection, mail?.to?.[0], publish?.topic, connection].find(Boolean)
+  return [route, sql?.table, http?.path, soap?.operation, file && connection, mail?.to?.[0], publish?.topic, hl7 && name, connection].find(Boolean)
+}
+
+/** Starts with the target's name if another card would look the same. */
+function targetDetail(target: IntegrationTarget, all: readonly IntegrationTarget[]): string | undefined {
+  const text = destinationText(target)
+  const hasTwin = all.some((other) => other !== target && targetKind(other) === targetKind(target) && destinationText(other) === text)
+  return hasTwin ? [target.name, text].filter(Boolean).join(': ') : text
 }
 
 /** The source, the steps, the targets and the general settings. */
@@ -76,7 +83,7 @@ export function entriesOf({ model, steps, targets, preview }: Draft): [Entry, ..
     }),
     ...targets.map((part, i) => {
       const target = model.targets[i] ?? { name: '' }
-      return { ...member('targets', i, part), rejects: `targets.${target.name}`, icon: icons[targetKind(target)], title: optionText('target', targetKind(target)), detail: targetDetail(target) }
+      return { ...member('targets', i, part), rejects: `targets.${target.name}`, icon: icons[targetKind(target)], title: optionText('target', targetKind(target)), detail: targetDetail(target, model.targets) }
     }),
     { id: 'general', at: '', icon: Settings, title: t('builder.general'), detail: t('builder.general.detail'), stage: data?.source },
   ]
