@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 
 	"signalbox.internal/build/testkit"
@@ -71,6 +72,9 @@ func TestLostMajority(t *testing.T) {
 		done, err := last.API.Call(t.Context(), placementapi.RescueODBOp, wire.WithBody(placementapi.RescueODB{Node: last.Name, DryRun: dry}))
 		if err != nil || len(done.Lost) != 2 || len(done.Follow) != 0 || done.Newest.IsZero() || (done.Saved == "") != dry {
 			t.Fatalf("dry %v: %+v, %v", dry, done, err)
+		}
+		if !slices.IsSorted(done.Lost) {
+			t.Errorf("dry %v: the lost nodes %v are not sorted", dry, done.Lost)
 		}
 	}
 	last.Apply(nodetest.HelloAt("/alone"))

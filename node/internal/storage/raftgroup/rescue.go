@@ -154,6 +154,9 @@ func forceRecoveryFrom(ctx context.Context, s *replica.Store, selfID string, nod
 			}
 		}
 	}
+	slices.Sort(result.Lost)
+	slices.Sort(result.Follow)
+	slices.Sort(newer)
 	if behind && len(newer) > 0 {
 		return result, odb.Errorf(odb.Conflict, opForceRecovery, result.Node, "%w", &NewerReplicaError{newer})
 	}
