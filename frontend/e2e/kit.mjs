@@ -40,9 +40,9 @@ export async function ok(request) {
   return body
 }
 
-export async function makeKit({ node, console: bin, ui, shots, short = false, theme = 'light', nodes = 3, audited = new Set(), say = (text) => process.stdout.write(text) }) {
+export async function makeKit({ node, console: bin, ui, shots, short = false, theme = 'light', nodes = 3, nodeName, audited = new Set(), say = (text) => process.stdout.write(text) }) {
   if (shots) mkdirSync(shots, { recursive: true })
-  const rig = await makeRig({ node, console: bin, ui })
+  const rig = await makeRig({ node, console: bin, ui, nodeName })
   const [up, desktop] = await Promise.all([rig.cluster({ nodes }), rig.desktop()]).catch(async (error) => {
     await rig.stop()
     throw error

@@ -64,9 +64,10 @@ async function take(studio, name) {
 }
 
 mkdirSync(folder, { recursive: true })
-const kit = await makeKit({ node, console: consoleProgram, ui: join(import.meta.dirname, '../dist'), short: true, nodes: 1 })
+const kit = await makeKit({ node, console: consoleProgram, ui: join(import.meta.dirname, '../dist'), short: true, nodes: 1, nodeName: 'node-1' })
 const stops = []
 try {
+  assert.equal(kit.up.nodes[0].name, 'node-1', 'no picture may show the name of this host')
   kit.context.setDefaultTimeout(30_000)
   await kit.context.addInitScript(() => location.host && localStorage.clear()) // no picture inherits a draft
   await kit.page.goto(kit.desktop.link)

@@ -48,8 +48,9 @@ async function start({ stops, panics }, bin, args, env = {}) {
  * control address is not on loopback announces itself, see build/ownnet), with
  * console({ui}), which starts one more desktop in a folder of its own or in the one given,
  * with the browser, with the panics of these programs, and with stop, which ends all of them.
+ * The node of a single-node cluster is named nodeName, by default after this host.
  */
-export async function rig({ node, console: bin, ui }) {
+export async function rig({ node, console: bin, ui, nodeName }) {
   const stops = []
   const panics = []
   const dir = mkdtempSync(join(tmpdir(), 'signalbox-e2e [ü]-'))
@@ -64,7 +65,8 @@ export async function rig({ node, console: bin, ui }) {
     if (demo) args.push('--demo')
     if (odb) args.push('--odb', odb)
     if (nodes > 1) args.push('--nodes', String(nodes))
-    const started = starting.then(() => start({ stops, panics }, program, args, env))
+    const named = nodeName && nodes === 1 ? { SIGNALBOX_NAME: nodeName, ...env } : env
+    const started = starting.then(() => start({ stops, panics }, program, args, named))
     starting = started.catch(() => undefined)
     return { ...await started, dir: at }
   }
