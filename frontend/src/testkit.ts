@@ -11,3 +11,9 @@ export function within<T>(limitMs: number, work: () => T): T {
   if (process.env.SIGNALBOX_TEST_TIER === 'bench') expect(performance.now() - began).toBeLessThan(limitMs)
   return result
 }
+
+/** Replaces the text of an input so that React notices it. Call it inside `act`. */
+export function typeInto(input: Element | null, text: string): void {
+  Object.getOwnPropertyDescriptor(HTMLInputElement.prototype, 'value')?.set?.call(input, text)
+  input?.dispatchEvent(new Event('input', { bubbles: true }))
+}

@@ -12,6 +12,7 @@ import type { CreationProps } from '../../shared/form/creation'
 import { FaultText } from '../../shared/form/FaultText'
 import { type Field, fieldsOfKind, prune } from '../../shared/form/model'
 import { useNames } from '../../shared/form/names'
+import { nameFault, useFaults } from '../../shared/form/useFaults'
 import { useSaveWarnings } from '../../shared/form/useWarnings'
 import { Dialog } from '../../shared/ui/Dialog'
 import { newKindText } from '../../shared/ui/kinds'
@@ -23,7 +24,8 @@ import { t } from '../../text'
 import { TestResult, useConnectionTest } from './ConnectionTest'
 import { Draft } from './Editor'
 import { initialSpec, initialSpecOfType, proposedName } from './initial'
-import { nameFault, save, specFaults } from './save'
+import { errorMarks, reveal } from './reveal'
+import { save, specFaults } from './save'
 import { useBlockers } from './useBlockers'
 import type { Edit } from './useEdit'
 
@@ -46,6 +48,9 @@ type Props = Omit<CreationProps, 'kind'> & { kind: Kind }
 const withTypes = (fields: Field[], types: Props['types']): Field[] =>
   fields.map((field) => (field.name === 'type' && types ? { ...field, options: field.options?.filter((one) => types.includes(one)) ?? [] } : field))
 
+/** Whether an error is shown at the fields. */
+const namesFields = (error: Error): boolean => !!problemOf(error).errors?.length
+
 function start({ kind, types, preset }: Props): Edit {
   const type = types?.[0]
   const spec = type === undefined ? initialSpec(kind) : initialSpecOfType(kind, type)
@@ -60,15 +65,15 @@ function Form(props: Props): ReactNode {
   const [edit, setEdit] = useState(() => start(props))
   const [ownName, setOwnName] = useState<string>()
   useUnsaved(ownName !== undefined || !same(edit.spec, start(props).spec)) // the dialog has no draft
-  const [faults, setFaults] = useState<Fault[]>([])
   const [typing, setTyping] = useState<Fault[]>([])
   const spec = prune(fields, edit.spec)
   const taken = useNames(cluster)(kind.name) ?? []
   const typedName = ownName ?? proposedName(owner, (getAt(spec, ['type']) as string | undefined) ?? kind.name, taken)
   const wanted = { kind: kind.name, name: typedName.trim(), spec }
+  const [faults, setFaults] = useFaults(fields, wanted)
   const showFaults = (found: Fault[]) => {
     setFaults(found)
-    setTimeout(() => box.current?.querySelector('.fault, .box.bad')?.scrollIntoView({ block: 'center' }))
+    setTimeout(() => reveal(box.current, errorMarks))
   }
   const test = useConnectionTest({ cluster, fields, name: wanted.name, spec, onFaults: showFaults })
   const gate = useSaveWarnings(cluster.id, [wanted], 'confirm')
@@ -91,7 +96,7 @@ function Form(props: Props): ReactNode {
   }
   const busy = test.isPending || gate.checking || write.isPending
   const placed = place([...typing, ...faults].filter((fault) => fault.pointer !== nameFault), new Set(shownPointers(fields, spec)))
-  const testFailed = test.result?.ok === false || (test.error !== null && faults.length === 0)
+  const testFailed = test.result?.ok === false || (test.error !== null && !namesFields(test.error))
   return (
     // Ctrl-S must not reach the form behind the dialog.
     <fieldset ref={box} className="definition-dialog" disabled={busy} onKeyDown={(event) => { if ((event.ctrlKey || event.metaKey) && event.key === 's') event.preventDefault() }}>
@@ -104,7 +109,7 @@ function Form(props: Props): ReactNode {
           {note}
           {kind.pings && <TestResult test={test} onSpec={(changed) => setEdit((now) => ({ ...now, spec: changed }))} />}
           {gate.warnings.length + gate.confirmations.consequences.length > 0 && <div className="definition-test"><GateFindings of={gate} /></div>}
-          {write.error && faults.length === 0 && <div className="definition-test"><Failed error={write.error} /></div>}
+          {write.error && !namesFields(write.error) && <div className="definition-test"><Failed error={write.error} /></div>}
           <Button loading={busy} onClick={() => submit(kind.pings === true)}>{t(kind.pings ? 'form.testAndSave' : 'action.save')}</Button>
           {testFailed && <Button variant="default" onClick={() => submit(false)}>{t('form.saveAnyway')}</Button>}
           <Button variant="default" onClick={onClose}>{t('action.cancel')}</Button>

@@ -4,6 +4,7 @@ import { writeJSON } from '../../api/json'
 import * as api from '../../api/operations'
 import type { Cluster, Definition, Plan, Problem, Written } from '../../api/types'
 import type { Fault } from '../../shared/form/check'
+import { nameFault } from '../../shared/form/useFaults'
 import { causeText } from '../../shared/ui/Cause'
 
 export interface Wanted {
@@ -42,9 +43,6 @@ export function specFaults(problem: Problem, fromPlan: boolean): Fault[] {
 export function fieldWarnings(plan: Plan | undefined, { kind, name }: Pick<Wanted, 'kind' | 'name'>): Fault[] {
   return (plan?.field_warnings ?? []).filter((one) => one.kind === kind && one.name === name).map(({ pointer, message, cause }) => ({ pointer, message: causeText(cause) ?? message }))
 }
-
-/** Place of a fault of the name, which is no field of the spec. */
-export const nameFault = '#name'
 
 /** What the definition is now, when a write was refused because somebody else was faster. */
 export function conflictOf(error: unknown): Definition | undefined {

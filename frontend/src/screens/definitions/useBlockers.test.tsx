@@ -2,7 +2,7 @@ import { act, type ReactNode, useRef } from 'react'
 import { createRoot } from 'react-dom/client'
 import { expect, it } from 'vitest'
 import { fieldsOf } from '../../shared/form/model'
-import { nameFault } from './save'
+import { nameFault } from '../../shared/form/useFaults'
 import { useBlockers } from './useBlockers'
 
 ;(globalThis as Record<string, unknown>).IS_REACT_ACT_ENVIRONMENT = true

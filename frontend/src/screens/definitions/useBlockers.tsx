@@ -3,9 +3,9 @@ import { type ReactNode, useState } from 'react'
 import type { Fault } from '../../shared/form/check'
 import type { Field } from '../../shared/form/model'
 import { faultTitle } from '../../shared/form/titles'
+import { nameFault } from '../../shared/form/useFaults'
 import { same } from '../../shared/values/diff'
 import { t } from '../../text'
-import { nameFault } from './save'
 
 interface Blockers {
   /** Absent once the draft has changed. */

@@ -2,18 +2,20 @@ import { useRef, useState } from 'react'
 import { problemOf } from '../../api/http'
 import type { Definition } from '../../api/types'
 import { check, type Fault } from '../../shared/form/check'
+import { nameFault, useFaults } from '../../shared/form/useFaults'
 import { go, href } from '../../shared/router/router'
 import { t } from '../../text'
 import { forgetDraft } from './draft'
-import { conflictOf, nameFault, specFaults } from './save'
+import { errorMarks, reveal } from './reveal'
+import { conflictOf, specFaults } from './save'
 import { useBlockers } from './useBlockers'
 import { asDefaults, asStored, type Edit, type Editing, type Subject } from './useEdit'
 import { useWrite } from './useWrite'
 
 /** The way of an edit to what is stored: its faults, the review, the write, a conflict; or it is given up. */
 export function useSaving({ cluster, kind, fields, stored, defaults }: Subject, { edit, setEdit, spec, behind }: Editing) {
-  const [faults, setFaults] = useState<Fault[]>([])
-  const [warnings, setWarnings] = useState<Fault[]>([])
+  const [faults, setFaults] = useFaults(fields, { spec, name: edit.name })
+  const [warnings, setWarnings] = useFaults(fields, { spec, name: edit.name })
   const [step, setStep] = useState<'review' | 'conflict'>()
   const box = useRef<HTMLDivElement>(null)
   const { note, blocks } = useBlockers(fields, [edit.name, spec])
@@ -21,7 +23,7 @@ export function useSaving({ cluster, kind, fields, stored, defaults }: Subject, 
   const showFaults = (found: Fault[]) => {
     setFaults(found)
     close()
-    setTimeout(() => reveal(box.current, '.fault, .box.bad'))
+    setTimeout(() => reveal(box.current, errorMarks))
   }
   const leaveReview = (found: Fault[]) => {
     setWarnings(found)
@@ -73,10 +75,3 @@ export function useSaving({ cluster, kind, fields, stored, defaults }: Subject, 
 
 /** What is kept of an edit when another one begins: its text. */
 const textOf = ({ text }: Edit) => (text === undefined ? {} : { text })
-
-/** Scrolls to the form's first message that a selector matches, and focuses its field. */
-function reveal(form: HTMLElement | null, selector: string): void {
-  const message = form?.querySelector(selector)
-  message?.closest('.field')?.querySelector<HTMLElement>('[data-input]')?.focus({ preventScroll: true })
-  message?.scrollIntoView({ block: 'center' })
-}

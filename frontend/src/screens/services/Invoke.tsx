@@ -7,7 +7,8 @@ import { writeJSON } from '../../api/json'
 import { useReferences } from '../../api/queries'
 import type { Cluster, Service } from '../../api/types'
 import { exampleOf } from '../../shared/activity/example'
-import { check, type Fault } from '../../shared/form/check'
+import { check } from '../../shared/form/check'
+import { useFaults } from '../../shared/form/useFaults'
 import { CallInput, useCallInput } from '../../shared/send/CallInput'
 import { CopyCommand } from '../../shared/ui/CopyCommand'
 import { Failed, Loading } from '../../shared/ui/states'
@@ -28,7 +29,7 @@ export function Invoke({ cluster, service }: { cluster: Cluster; service: Servic
 function Call({ cluster, service, example }: { cluster: Cluster; service: Service; example: unknown }) {
   const input = useCallInput(service, example)
   const { fields, view, typed, plain } = input
-  const [faults, setFaults] = useState<Fault[]>([])
+  const [faults, setFaults] = useFaults(fields, { spec: 'value' in typed ? typed.value : undefined })
   const [later, setLater] = useState(false)
   const [cases, setCases] = useState(() => readCases(cluster.id, service.name))
   const [chosen, setChosen] = useState<string>()

@@ -6,7 +6,7 @@ import { getAt, type Path, pointerOf } from '../../api/pointer'
 import { t } from '../../text'
 import { same } from '../values/diff'
 import { BindButton, Bound } from './Binding'
-import { inputId, useForm } from './context'
+import { type FormContext, inputId, useForm } from './context'
 import { FaultMessage } from './FaultText'
 import { Fold } from './Fold'
 import './form.css'
@@ -26,9 +26,19 @@ export function Fields({ fields, at }: { fields: Field[]; at: Path }) {
   const form = useForm()
   const all = visibleFields(form, { fields, at })
   const search = at.length === 0 && form.search
-  const found = search ? matching(form, all, search) : all
+  const faults = useSeenFaults(form, search || '')
+  const found = search ? matching({ ...form, faults }, all, search) : all
   if (search && found.length === 0) return <p className="quiet" role="status">{t('form.noMatch')}</p>
   return <Section all={found} folds={all.some((one) => !isAdvanced(one))} />
+}
+
+/** The errors and warnings that were shown during a search. Their fields must not vanish while the user corrects them. */
+function useSeenFaults({ faults, warnings }: FormContext, search: string): FormContext['faults'] {
+  const [seen, setSeen] = useState({ search, faults })
+  const current = search ? [...faults, ...warnings ?? []] : []
+  if (seen.search !== search) setSeen({ search, faults: new Map(current) })
+  else if (current.some(([pointer]) => !seen.faults.has(pointer))) setSeen({ search, faults: new Map([...seen.faults, ...current]) })
+  return seen.faults
 }
 
 /** With `folds`, the advanced fields share one fold and each advanced group has its own. */

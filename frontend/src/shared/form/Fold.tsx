@@ -18,6 +18,7 @@ export function Fold({ title, holds, children }: { title: string; holds: readonl
     setWanted(!wanted)
     if (!wanted) setOpen(true)
   }
+  if (faulty && !open) setOpen(true) // it must not close while the user corrects the value
   const forced = faulty || !!form.search
   const [rendered, setRendered] = useState(customized)
   if (!rendered && (open || forced)) setRendered(true)

@@ -4,7 +4,7 @@ import { act } from 'react'
 import { createRoot } from 'react-dom/client'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import type { Cluster, IntegrationRejectedRecord } from '../../api/types'
-import { eventually } from '../../testkit'
+import { eventually, typeInto } from '../../testkit'
 import { CorrectRecord } from './CorrectRecord'
 
 Object.assign(globalThis, { IS_REACT_ACT_ENVIRONMENT: true })
@@ -28,4 +28,6 @@ it.each([[1, false], [2, true]])('after %d attempts, the reason belongs to other
   await eventually(() => act(async () => expect(document.querySelector('input')?.value).toBe('A-4')))
   expect(document.body.textContent.includes('The fields show the original values')).toBe(isEarlier)
   expect(document.querySelector('input')?.getAttribute('aria-invalid') === 'true').toBe(!isEarlier)
+  act(() => typeInto(document.querySelector('input'), 'A-5'))
+  expect(document.querySelector('input')?.getAttribute('aria-invalid')).not.toBe('true')
 })

@@ -44,6 +44,7 @@ export function CorrectRecord({ cluster, of, onClose }: { cluster: Cluster; of: 
   const missing = useMemo(() => [...new Set([...earlier, ...missingPaths(of)])], [earlier, of])
   const fields = useMemo(() => fieldsOf(record, missing), [record, missing])
   const [edits, setEdits] = useState<Edits>({})
+  const [rejected, setRejected] = useState<Edits>({}) // the edits of the last attempt
   const [choices, setChoices] = useState<Edits>({})
   const [key, setKey] = useState(newKey) // retained after a lost response, so that repeating the request is safe
   const send = useMutation({
@@ -51,6 +52,7 @@ export function CorrectRecord({ cluster, of, onClose }: { cluster: Cluster; of: 
     onSuccess: (result) => {
       setKey(newKey())
       setEarlier(missing)
+      setRejected(edits)
       void queries.invalidateQueries({ queryKey: ['c', cluster.id] })
       const asks = result?.rejection?.cause?.code === 'approval_required'
       if (result?.outcome !== 'done' && !asks) return
@@ -63,7 +65,8 @@ export function CorrectRecord({ cluster, of, onClose }: { cluster: Cluster; of: 
   const reason = current ? <RejectionReason cause={of.cause} reason={of.reason} /> : <RunError error={send.data?.error} rejection={send.data?.rejection} diagnosis={send.data?.diagnosis} />
   // The cluster stores the original values with the reason of the last attempt, which may have had other values.
   const isEarlier = wasResent === true && !send.data && !of.question
-  const faulty = current && !isEarlier ? faultyField(fields, edits, of.cause) : undefined
+  const blamed = current && !isEarlier ? faultyField(fields, rejected, of.cause) : undefined
+  const faulty = blamed && (edits[blamed.id] ?? blamed.text) === (rejected[blamed.id] ?? blamed.text) ? blamed : undefined
   const row = getAt(record, [unparsed])
   return (
     <Confirm

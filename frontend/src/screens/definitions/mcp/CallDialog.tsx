@@ -1,9 +1,10 @@
 // Calls one tool through its channel, as an agent would.
 import { Button } from '@mantine/core'
-import { type ReactNode, useMemo, useState } from 'react'
+import { type ReactNode, useMemo } from 'react'
 import { isObject } from '../../../api/pointer'
 import type { ChannelTool, Cluster } from '../../../api/types'
-import { check, type Fault } from '../../../shared/form/check'
+import { check } from '../../../shared/form/check'
+import { useFaults } from '../../../shared/form/useFaults'
 import { CallInput, useCallInput } from '../../../shared/send/CallInput'
 import { Credential, type TypedCredential } from '../../../shared/send/Credential'
 import { credentialHeader, isProduction, isTyped } from '../../../shared/send/message'
@@ -39,8 +40,8 @@ const writingActions = { unused: 'mcp.call', repeatable: 'mcp.call.repeat', edit
 function Form({ cluster, channel, tool, security, credential: typed, onCredential, onClose }: Props & { security: Destination['security'] }) {
   const schema = useMemo(() => (tool.read_only ? tool.input : withoutRequestId(tool.input)), [tool])
   const input = useCallInput({ input: schema }, {})
-  const [faults, setFaults] = useState<Fault[]>([])
   const values = 'value' in input.typed && isObject(input.typed.value) ? input.typed.value : undefined
+  const [faults, setFaults] = useFaults(input.fields, { spec: values })
   const credential = typed && security.some(({ name }) => name === typed.security) ? typed : { security: security.find(isTyped)?.name ?? '', secret: '' }
   const headers = credentialHeader(security.find(({ name }) => name === credential.security), credential.secret)
   const { send, requestId, state, call, callWithNewId } = useToolCall(cluster, channel, tool, { values: values ?? {}, headers })
