@@ -122,7 +122,7 @@ export const hosts = {
     await page.getByRole('link', { name: 'Open depot' }).click()
     for (let i = 0; i < 3; i++) await cli(studio, host, 'topics', 'publish', 'orders', '--data', '{}')
     await page.getByRole('link', { name: 'Review and resume' }).first().click()
-    await button('Purge').waitFor()
+    await page.getByRole('cell', { name: '3', exact: true }).waitFor()
     return pageOfHeight(page, 600)
   },
   async rescue(studio) {

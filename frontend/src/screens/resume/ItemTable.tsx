@@ -1,11 +1,10 @@
 // The items of a paused cluster, with their backlogs.
 import { Button } from '@mantine/core'
-import { type ReactNode, useState } from 'react'
+import type { ReactNode } from 'react'
 import { useDefinitions } from '../../api/queries'
 import { may } from '../../api/role'
-import type { Cluster, PausedItem, Subscription } from '../../api/types'
+import type { Cluster, PausedItem } from '../../api/types'
 import { targetOf } from '../../shared/activity/summary'
-import { PurgeDialog } from '../../shared/messages/PurgeDialog'
 import { href } from '../../shared/router/router'
 import { kindName, labelOfID } from '../../shared/ui/kinds'
 import { StatusBadge } from '../../shared/ui/Status'
@@ -14,7 +13,6 @@ import { number, span, t } from '../../text'
 import { keyOf } from './queries'
 
 export function ItemTable({ cluster, items, onResume }: { cluster: Cluster; items: readonly PausedItem[]; onResume: (item: PausedItem) => void }): ReactNode {
-  const [purging, setPurging] = useState<Subscription>()
   return (
     <div className="backends" role="region" aria-label={t('resume.items')} tabIndex={0}>
       <table className="plain">
@@ -29,18 +27,16 @@ export function ItemTable({ cluster, items, onResume }: { cluster: Cluster; item
           </tr>
         </thead>
         <tbody>
-          {items.map((item) => <Row key={keyOf(item)} cluster={cluster} item={item} onResume={() => onResume(item)} onPurge={() => setPurging(item.backlog)} />)}
+          {items.map((item) => <Row key={keyOf(item)} cluster={cluster} item={item} onResume={() => onResume(item)} />)}
         </tbody>
       </table>
-      {purging && <PurgeDialog cluster={cluster} of={purging} onClose={() => setPurging(undefined)} />}
     </div>
   )
 }
 
-function Row({ cluster, item, onResume, onPurge }: { cluster: Cluster; item: PausedItem; onResume: () => void; onPurge: () => void }): ReactNode {
+function Row({ cluster, item, onResume }: { cluster: Cluster; item: PausedItem; onResume: () => void }): ReactNode {
   const { kind, name, paused, needs, backlog } = item
   const messages = backlog ? backlog.depth + backlog.delayed : 0
-  const isAdmin = may(cluster, 'admin')
   return (
     <tr>
       <td>{kind === 'cluster' ? t('resume.floating') : <><a href={href(['c', cluster.id, 'd', kind, name])}>{name}</a><div className="quiet small">{kindName(kind)}{kind === 'outgoing' && <Target cluster={cluster} name={name} />}</div></>}</td>
@@ -53,8 +49,7 @@ function Row({ cluster, item, onResume, onPurge }: { cluster: Cluster; item: Pau
       <td className="right">{backlog && backlog.depth > 0 && span(backlog.oldest_seconds)}</td>
       <td className="right">{backlog && number(backlog.dead_letters)}</td>
       <td className="right">
-        {isAdmin && messages > 0 && <Button size="compact-xs" variant="default" onClick={onPurge}>{t('queues.purge')}</Button>}{' '}
-        {isAdmin && paused && <Button size="compact-xs" variant="default" aria-label={t('resume.named', { name: labelOfID(keyOf(item)) })} onClick={onResume}>{t('resume.action')}</Button>}
+        {may(cluster, 'admin') && paused && <Button size="compact-xs" variant="default" aria-label={t('resume.named', { name: labelOfID(keyOf(item)) })} onClick={onResume}>{t('resume.action')}</Button>}
       </td>
     </tr>
   )

@@ -2,14 +2,14 @@ import type { resume as en } from '../en/resume'
 import type { Text } from '../text'
 
 export const resume = {
-  'resume.access': 'Konten, Passwörter und Zugriffstoken, die nach der Sicherung gelöscht, geändert oder widerrufen wurden, gelten nach einer Wiederherstellung wieder. Widerrufen Sie sie erneut, auch auf einer Testkopie: Sie hat die Schlüssel des Originals.',
+  'resume.access': 'Konten, Passwörter, Zugriffstoken und API-Schlüssel, die nach der Sicherung gelöscht, geändert oder widerrufen wurden, gelten nach einer Wiederherstellung wieder. Widerrufen Sie sie erneut, auch auf einer Testkopie: Sie hat die Schlüssel des Originals.',
   'resume.action': 'Fortsetzen',
   'resume.all': 'Alles fortsetzen',
   'resume.copy': '{name} ist eine Testkopie von {original}. Was Sie hier fortsetzen, nutzt dieselben Systeme wie das Original, sofern Sie die Verbindungen nicht geändert haben. Arbeit kann dann doppelt ausgeführt werden.',
   'resume.copy.item': 'Dies ist eine Testkopie von {name}. Sie kann pausiert bleiben.',
   'resume.delivers': { one: '{n} gespeicherte Nachricht wird zugestellt.', other: '{n} gespeicherte Nachrichten werden zugestellt.' },
   'resume.floating': 'Virtuelle IP-Adresse',
-  'resume.help': 'Gespeicherte Nachrichten wurden möglicherweise schon zugestellt; löschen Sie diejenigen, die nicht erneut gesendet werden dürfen. Setzen Sie Verbindungen vor den Kanälen und Jobs fort, die sie benötigen. Inzwischen fällige Jobläufe werden übersprungen. Neue Definitionen bleiben pausiert, bis Sie alles fortsetzen.',
+  'resume.help': 'Wiederhergestellte Nachrichten wurden möglicherweise schon zugestellt. Sie warten deshalb, bis Sie sie unter „Aufgaben“ zustellen oder verwerfen. Setzen Sie Verbindungen vor den Kanälen und Jobs fort, die sie benötigen. Inzwischen fällige Jobläufe werden übersprungen. Neue Definitionen bleiben pausiert, bis Sie alles fortsetzen.',
   'resume.item': 'Element',
   'resume.items': 'Elemente',
   'resume.named': '{name} fortsetzen',

@@ -1,14 +1,14 @@
 import type { Text } from '../text'
 
 export const resume = {
-  'resume.access': 'Accounts, passwords and access tokens that were deleted, changed or revoked after the backup are valid again after a restore. Revoke them again, also on a test copy: it has the original\'s keys.',
+  'resume.access': 'Accounts, passwords, access tokens and API keys that were deleted, changed or revoked after the backup are valid again after a restore. Revoke them again, also on a test copy: it has the original\'s keys.',
   'resume.action': 'Resume',
   'resume.all': 'Resume all',
   'resume.copy': '{name} is a test copy of {original}. What you resume here uses the same systems as the original, unless you have changed its connections, so work can be done twice.',
   'resume.copy.item': 'This is a test copy of {name}. It can stay paused.',
   'resume.delivers': { one: '{n} stored message will be delivered.', other: '{n} stored messages will be delivered.' },
   'resume.floating': 'Floating address',
-  'resume.help': 'Stored messages may already have been delivered; purge those that must not be sent again. Resume connections before the channels and jobs that need them. Job runs that are due meanwhile are skipped. New definitions stay paused until you resume all.',
+  'resume.help': 'Restored messages may already have been delivered, so they wait until you deliver or discard them under To do. Resume connections before the channels and jobs that need them. Job runs that are due meanwhile are skipped. New definitions stay paused until you resume all.',
   'resume.item': 'Item',
   'resume.items': 'Items',
   'resume.named': 'Resume {name}',
