@@ -84,7 +84,7 @@ async function run(kit) {
     await page.locator('.run-box').getByRole('link', { name: /^nightly\.ts:2/ }).click()
     await page.locator('.cm-content').getByText('no room for day').waitFor()
     await at('/jobs?tab=list')
-    await kit.row('nightly').locator('.status-badge', { hasText: 'Failed' }).waitFor()
+    await kit.row('nightly').locator('.status-badge[data-code="failed"]', { hasText: 'Failed' }).waitFor()
     await at('/jobs')
     await page.locator('[data-trouble="failed"]').getByText(/^no room for day 31/).waitFor()
   })
